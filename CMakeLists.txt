@@ -71,7 +71,7 @@ set(WEIR_TEST_EXTRA_state weir_state_golden)
 
 # Where the tests of src/engine find the golden segment.
 add_library(weir_engine_testdata INTERFACE)
-target_compile_definitions(weir_engine_testdata INTERFACE "WEIR_ENGINE_TESTDATA=\"${CMAKE_SOURCE_DIR}/src/engine/testdata\"")
+target_compile_definitions(weir_engine_testdata INTERFACE "WEIR_ENGINE_TESTDATA=\"${CMAKE_SOURCE_DIR}/src/engine/segment/testdata\"")
 set(WEIR_TEST_EXTRA_engine weir_engine_testdata)
 
 # The file store and the file log are tested on the real disk, too.

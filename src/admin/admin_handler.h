@@ -7,10 +7,10 @@
 
 #include <vector>
 
+#include "api/engine.h"
 #include "base/decision_ring.h"
 #include "base/memory_pool.h"
 #include "base/metrics.h"
-#include "engine/api.h"
 #include "http/server.h"
 
 namespace weir::admin {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "api/engine.h"
 #include "base/decision_ring.h"
 #include "base/memory_pool.h"
-#include "engine/api.h"
 
 namespace weir::admin {
 

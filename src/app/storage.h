@@ -16,7 +16,7 @@
 #include "base/result.h"
 #include "commitlog/commit_log.h"
 #include "commitlog/file_directory.h"
-#include "engine/lock_file_witness.h"
+#include "engine/members/lock_file_witness.h"
 #include "objstore/file/file_tree.h"
 #include "objstore/object_store.h"
 #include "objstore/url.h"

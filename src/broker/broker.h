@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "api/engine.h"
 #include "base/log.h"
 #include "broker/config/sources.h"
 #include "broker/config/topic_settings.h"
@@ -14,7 +15,6 @@
 #include "broker/request_context.h"
 #include "broker/telemetry/client_metrics.h"
 #include "broker/telemetry/subscriptions.h"
-#include "engine/api.h"
 #include "rt/random.h"
 #include "rt/workers.h"
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "api/engine.h"
 #include "broker/kafka_error.h"
-#include "engine/api.h"
 #include "state/catalog.h"
 
 namespace weir::broker {

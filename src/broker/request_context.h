@@ -11,9 +11,9 @@
 #include "base/metrics.h"
 #include "base/time.h"
 #include "broker/kafka_error.h"
-#include "broker/turnstile.h"
 #include "rt/loop.h"
 #include "rt/stream.h"
+#include "rt/turnstile.h"
 
 namespace weir::broker {
 

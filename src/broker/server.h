@@ -45,7 +45,7 @@ class Server {
   void start();
   /// Stops accepting, ends parked fetches, lets what was read be answered until `deadline`, closes
   /// all and joins. Connections that never sent anything go last, because other brokers take the
-  /// end of theirs for our death (engine/peer_watch.h).
+  /// end of theirs for our death (engine/members/peer_watch.h).
   rt::Task<void> drain(MonoTime deadline);
 
   std::size_t connections() const { return quota_.total(); }

@@ -3,9 +3,9 @@
 
 #include "broker/deadlines.h"
 #include "broker/server_options.h"
-#include "broker/turnstile.h"
 #include "rt/sim/node.h"
 #include "rt/sim/world.h"
+#include "rt/turnstile.h"
 
 namespace weir::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include "base/units.h"
 #include "cli/bucket_session.h"
 #include "cli/inspect.h"
-#include "engine/audit/inventory.h"
+#include "engine/maintenance/inventory.h"
 #include "state/snapshot/snapshot.h"
 
 namespace weir::cli {

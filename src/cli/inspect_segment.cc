@@ -2,9 +2,9 @@
 
 #include "cli/inspect.h"
 #include "cli/table.h"
-#include "engine/audit/inventory.h"
-#include "engine/region_transform.h"
-#include "engine/segment.h"
+#include "engine/maintenance/inventory.h"
+#include "engine/segment/region_transform.h"
+#include "engine/segment/segment.h"
 #include "record/batch_view.h"
 
 namespace weir::cli {

@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
 #include "client/admin_client.h"
+#include "client/broker_for_test.h"
 #include "client/consumer.h"
 #include "client/producer.h"
-#include "client/test_broker.h"
 #include "rt/sim/fabric.h"
 
 namespace weir::client {

@@ -1,10 +1,10 @@
 // Members of classic groups, and groups as an operator sees them, against a small coordinator.
 #include <gtest/gtest.h>
 
+#include "client/broker_for_test.h"
 #include "client/group_admin.h"
 #include "client/group_member.h"
 #include "client/group_offsets.h"
-#include "client/test_broker.h"
 
 namespace weir::client {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "crypto/test_key_for_test.h"
+#include "crypto/key_for_test.h"
 
 namespace weir::crypto {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/narrow.h"
+#include "engine/fetch/timestamps.h"
 #include "engine/limits.h"
-#include "engine/timestamps.h"
 #include "state/commands/genesis.h"
 
 namespace weir::engine {

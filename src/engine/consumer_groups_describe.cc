@@ -1,6 +1,6 @@
 // ConsumerGroups, the part that describes.
-#include "engine/consumer_assignment.h"
-#include "engine/consumer_groups.h"
+#include "engine/groups/consumer_assignment.h"
+#include "engine/groups/rebalancer.h"
 #include "state/groups/group_table.h"
 
 namespace weir::engine {

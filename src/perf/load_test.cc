@@ -1,8 +1,8 @@
 // The loads, on a small broker in simulated time.
 #include <gtest/gtest.h>
 
+#include "client/broker_for_test.h"
 #include "client/producer.h"
-#include "client/test_broker.h"
 #include "perf/connect_load.h"
 #include "perf/consumer_load.h"
 #include "perf/end_to_end.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "record/test_batches.h"
+#include "record/batches_for_test.h"
 #include "record/validate_records.h"
 
 namespace weir::record {

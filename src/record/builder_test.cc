@@ -4,8 +4,8 @@
 
 #include <random>
 
+#include "record/batches_for_test.h"
 #include "record/reader.h"
-#include "record/test_batches.h"
 
 namespace weir::record {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <array>
 
+#include "record/batches_for_test.h"
 #include "record/marker.h"
 #include "record/reader.h"
-#include "record/test_batches.h"
 #include "record/validate.h"
 
 namespace weir::record {

@@ -4,7 +4,7 @@
 
 #include <random>
 
-#include "record/test_batches.h"
+#include "record/batches_for_test.h"
 
 namespace weir::record {
 namespace {

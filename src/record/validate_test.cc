@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "record/test_batches.h"
+#include "record/batches_for_test.h"
 
 namespace weir::record {
 namespace {

@@ -5,7 +5,7 @@
 #include <limits>
 #include <random>
 
-#include "record/test_batches.h"
+#include "record/batches_for_test.h"
 
 namespace weir::record {
 namespace {

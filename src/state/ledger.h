@@ -13,7 +13,7 @@
 #include "base/hash.h"
 #include "state/catalog.h"
 #include "state/limits.h"
-#include "state/log/partition.h"
+#include "state/partitions/partition.h"
 #include "state/state.h"
 #include "state/unit.h"
 

@@ -14,7 +14,7 @@
 
 #include "base/narrow.h"
 #include "commitlog/file_directory.h"
-#include "engine/snapshotter.h"
+#include "engine/log/snapshotter.h"
 #include "objstore/file/file_tree.h"
 #include "record/builder.h"
 #include "rt/asio/file_system.h"

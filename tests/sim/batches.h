@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "engine/api.h"
+#include "api/engine.h"
 #include "record/batch_view.h"
 #include "record/reader.h"
 #include "rt/random.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "engine/api.h"
+#include "api/engine.h"
 #include "rt/event.h"
 #include "rt/sim/node.h"
 #include "rt/task.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "commitlog/memory_log.h"
-#include "engine/api.h"
+#include "api/engine.h"
 #include "objstore/memory_store.h"
 #include "rt/random.h"
 #include "state/state.h"

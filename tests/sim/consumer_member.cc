@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "engine/consumer_groups_api.h"
+#include "api/consumer_groups.h"
 
 namespace weir::sim {
 

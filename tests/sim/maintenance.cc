@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 
 namespace weir::sim {
 

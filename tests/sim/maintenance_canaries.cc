@@ -2,8 +2,8 @@
 
 #include <cstdio>
 
-#include "engine/audit/inventory.h"
-#include "engine/proposer.h"
+#include "engine/maintenance/inventory.h"
+#include "engine/log/proposer.h"
 #include "serial/reader.h"
 #include "tests/sim/remote.h"
 

@@ -12,7 +12,7 @@
 #include "broker/server.h"
 #include "commitlog/file_log.h"
 #include "engine/cluster_engine.h"
-#include "engine/lock_file_witness.h"
+#include "engine/members/lock_file_witness.h"
 #include "objstore/file/file_store.h"
 #include "rt/sim/file_system.h"
 #include "tests/sim/cluster.h"

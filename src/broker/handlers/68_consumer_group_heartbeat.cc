@@ -9,13 +9,13 @@
 // INVALID_REQUEST names the field. UNSUPPORTED_VERSION where the protocol is switched off.
 #include <algorithm>
 
+#include "api/consumer_groups.h"
 #include "broker/config/group_settings.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
 #include "broker/refusal_text.h"
 #include "broker/serve.h"
-#include "engine/consumer_groups_api.h"
 #include "state/limits.h"
 #include "wire/consumer_group_heartbeat.h"
 

@@ -5,6 +5,7 @@
 // protocol. Unknown groups and those of another kind: GROUP_ID_NOT_FOUND. Empty ids:
 // INVALID_GROUP_ID. Authorized operations when asked. After a barrier. A group named twice is
 // described once; where there is no memory: COORDINATOR_LOAD_IN_PROGRESS.
+#include "api/consumer_groups.h"
 #include "broker/config/group_settings.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
@@ -12,7 +13,6 @@
 #include "broker/handlers/repeated.h"
 #include "broker/refusal_text.h"
 #include "broker/serve.h"
-#include "engine/consumer_groups_api.h"
 #include "wire/consumer_group_describe.h"
 
 namespace weir::broker::handlers {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "api/engine.h"
 #include "broker/config/sources.h"
 #include "broker/kafka_error.h"
-#include "engine/api.h"
 #include "wire/create_topics.h"
 
 namespace weir::broker::handlers {

@@ -6,11 +6,11 @@
 #include <string_view>
 #include <vector>
 
+#include "api/groups.h"
 #include "broker/broker.h"
 #include "broker/error_map.h"
 #include "broker/request_context.h"
 #include "broker/topic_lookup.h"
-#include "engine/groups_api.h"
 
 namespace weir::broker::handlers {
 

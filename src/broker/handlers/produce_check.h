@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "api/engine.h"
 #include "base/bytes.h"
 #include "broker/config/topic_settings.h"
 #include "broker/kafka_error.h"
-#include "engine/api.h"
 
 namespace weir::broker::handlers {
 

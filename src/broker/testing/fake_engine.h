@@ -1,4 +1,4 @@
-// FakeEngine: engine/api.h in memory on one loop, with the switches that handler tests need:
+// FakeEngine: api/engine.h in memory on one loop, with the switches that handler tests need:
 // answers that wait, refusals, failures, and a record of the calls.
 #pragma once
 
@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "api/engine.h"
 #include "broker/testing/fake_catalog.h"
-#include "engine/api.h"
 #include "rt/event.h"
 
 namespace weir::broker::testing {

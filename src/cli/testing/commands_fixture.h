@@ -10,7 +10,7 @@
 
 #include "cli/arguments.h"
 #include "cli/session.h"
-#include "client/test_broker.h"
+#include "client/broker_for_test.h"
 
 namespace weir::cli::testing {
 

@@ -3,7 +3,7 @@
 
 #include "commitlog/object_log.h"
 #include "engine/audit/explain.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "engine/testing/cluster_fixture.h"
 #include "state/commands/advance_horizon.h"
 #include "state/testing/log_builder.h"

@@ -1,6 +1,6 @@
 #include "engine/audit/auditor.h"
 
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "state/entry.h"
 
 namespace weir::engine::audit {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "engine/limits.h"
-#include "engine/snapshotter.h"
+#include "engine/log/snapshotter.h"
 #include "state/entry.h"
 #include "state/snapshot/snapshot.h"
 

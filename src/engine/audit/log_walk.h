@@ -13,7 +13,7 @@
 
 #include "commitlog/commit_log.h"
 #include "engine/audit/finding.h"
-#include "engine/audit/inventory.h"
+#include "engine/maintenance/inventory.h"
 #include "objstore/object_store.h"
 #include "state/state.h"
 

@@ -3,10 +3,10 @@
 #include <cstring>
 #include <map>
 
-#include "engine/final_region.h"
-#include "engine/region_transform.h"
-#include "engine/segment.h"
-#include "engine/stamp.h"
+#include "engine/segment/final_region.h"
+#include "engine/segment/region_transform.h"
+#include "engine/segment/segment.h"
+#include "engine/segment/stamp.h"
 
 namespace weir::engine::audit {
 

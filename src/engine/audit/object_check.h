@@ -11,9 +11,9 @@
 
 #include "base/bytes.h"
 #include "engine/audit/finding.h"
-#include "engine/audit/inventory.h"
 #include "engine/audit/references.h"
-#include "engine/segment.h"
+#include "engine/maintenance/inventory.h"
+#include "engine/segment/segment.h"
 #include "state/entry.h"
 
 namespace weir::engine::audit {

@@ -1,6 +1,6 @@
 #include "engine/audit/references.h"
 
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 
 namespace weir::engine::audit {
 

@@ -8,7 +8,7 @@
 #include "base/hash.h"
 #include "base/narrow.h"
 #include "engine/limits.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 
 namespace weir::engine {
 

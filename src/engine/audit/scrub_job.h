@@ -11,7 +11,7 @@
 #include <optional>
 
 #include "engine/audit/object_check.h"
-#include "engine/maintenance/job.h"
+#include "engine/jobs/job.h"
 
 namespace weir::engine {
 

@@ -1,7 +1,7 @@
 #include "engine/audit/scrub_job.h"
 #include "commitlog/forwarding_log_for_test.h"
 
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "engine/testing/cluster_fixture.h"
 
 namespace weir::engine {

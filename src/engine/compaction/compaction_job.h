@@ -12,7 +12,7 @@
 
 #include "compaction/key_map.h"
 #include "engine/compaction/partition_compactor.h"
-#include "engine/maintenance/job.h"
+#include "engine/jobs/job.h"
 
 namespace weir::engine {
 

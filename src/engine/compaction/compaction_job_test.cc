@@ -2,7 +2,7 @@
 #include "engine/compaction/compaction_job.h"
 
 #include "engine/audit/auditor.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "engine/testing/cluster_fixture.h"
 
 namespace weir::engine {

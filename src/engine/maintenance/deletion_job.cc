@@ -4,7 +4,7 @@
 
 #include "base/narrow.h"
 #include "engine/limits.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "state/commands/forget_segments.h"
 
 namespace weir::engine {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/maintenance/job.h"
+#include "engine/jobs/job.h"
 
 namespace weir::engine {
 

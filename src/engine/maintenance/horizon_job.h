@@ -8,7 +8,7 @@
 
 #include <optional>
 
-#include "engine/maintenance/job.h"
+#include "engine/jobs/job.h"
 
 namespace weir::engine {
 

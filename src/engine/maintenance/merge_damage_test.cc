@@ -4,7 +4,7 @@
 #include <map>
 
 #include "engine/maintenance/merge_job.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "engine/testing/cluster_fixture.h"
 #include "objstore/decorator_impl.h"
 

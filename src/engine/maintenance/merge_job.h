@@ -11,13 +11,13 @@
 #include <unordered_set>
 #include <vector>
 
-#include "engine/cache.h"
-#include "engine/maintenance/digest_watch.h"
-#include "engine/maintenance/job.h"
+#include "engine/fetch/cache.h"
+#include "engine/jobs/job.h"
 #include "engine/maintenance/merge_plan.h"
 #include "engine/maintenance/merge_survey.h"
 #include "engine/maintenance/replacement.h"
 #include "engine/maintenance/span_source.h"
+#include "engine/upkeep/digest_watch.h"
 
 namespace weir::engine {
 

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "engine/testing/cluster_fixture.h"
 #include "objstore/decorator_impl.h"
 

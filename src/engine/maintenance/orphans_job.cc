@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "engine/audit/inventory.h"
 #include "engine/limits.h"
+#include "engine/maintenance/inventory.h"
 
 namespace weir::engine {
 

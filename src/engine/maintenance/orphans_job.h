@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/maintenance/job.h"
+#include "engine/jobs/job.h"
 #include "state/state.h"
 
 namespace weir::engine {

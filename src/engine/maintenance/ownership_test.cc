@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "commitlog/object_log.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "engine/testing/cluster_fixture.h"
 
 namespace weir::engine {

@@ -1,11 +1,11 @@
 // The pure parts of maintenance: what is due, by the state alone.
 #include <gtest/gtest.h>
 
-#include "engine/api.h"
-#include "engine/audit/inventory.h"
+#include "api/engine.h"
+#include "engine/maintenance/inventory.h"
 #include "engine/maintenance/merge_plan.h"
 #include "engine/maintenance/retention.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "state/commands/advance_clock.h"
 #include "state/testing/log_builder.h"
 

@@ -5,9 +5,9 @@
 
 #include "base/narrow.h"
 #include "codec/crc32c.h"
-#include "engine/flush_compression.h"
 #include "engine/limits.h"
-#include "engine/region_transform.h"
+#include "engine/produce/flush_compression.h"
+#include "engine/segment/region_transform.h"
 #include "record/batch_view.h"
 #include "state/entry.h"
 

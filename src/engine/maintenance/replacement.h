@@ -7,8 +7,8 @@
 
 #include <vector>
 
-#include "engine/maintenance/job.h"
-#include "engine/segment.h"
+#include "engine/jobs/job.h"
+#include "engine/segment/segment.h"
 #include "state/commands/replace_spans.h"
 
 namespace weir::engine {

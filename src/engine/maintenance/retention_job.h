@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "engine/maintenance/job.h"
+#include "engine/jobs/job.h"
 #include "state/commands/advance_start.h"
 
 namespace weir::engine {

@@ -8,7 +8,7 @@
 #include "engine/compaction/compaction_job.h"
 #include "engine/maintenance/deletion_job.h"
 #include "engine/maintenance/merge_job.h"
-#include "engine/segment.h"
+#include "engine/segment/segment.h"
 #include "engine/testing/cluster_fixture.h"
 
 namespace weir::engine {

@@ -12,9 +12,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "engine/cache.h"
-#include "engine/maintenance/job.h"
-#include "engine/segment.h"
+#include "engine/fetch/cache.h"
+#include "engine/jobs/job.h"
+#include "engine/segment/segment.h"
 #include "rt/scope.h"
 
 namespace weir::engine {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/consumer_groups.h"
+#include "engine/groups/rebalancer.h"
 #include "engine/testing/cluster_fixture.h"
 
 namespace weir::engine::testing {

@@ -1,4 +1,5 @@
-// Door: a broker's listener as a peer sees it that never asks anything (engine/peer_watch.h).
+// Door: a broker's listener as a peer sees it that never asks anything
+// (engine/members/peer_watch.h).
 #pragma once
 
 #include <gtest/gtest.h>

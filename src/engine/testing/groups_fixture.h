@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/groups.h"
+#include "engine/groups/classic_groups.h"
 #include "engine/testing/cluster_fixture.h"
 
 namespace weir::engine::testing {

@@ -1,8 +1,8 @@
 #include "objstore/gcs/token.h"
 
 #include "crypto/base64.h"
+#include "crypto/key_for_test.h"
 #include "crypto/rsa.h"
-#include "crypto/test_key_for_test.h"
 #include "http/fake_client_for_test.h"
 #include "http/json_fields.h"
 #include "objstore/conformance_harness.h"

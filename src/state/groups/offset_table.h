@@ -13,7 +13,7 @@
 #include "state/catalog.h"
 #include "state/groups/group_table.h"
 #include "state/ledger.h"
-#include "state/log/partition.h"
+#include "state/partitions/partition.h"
 #include "state/slab.h"
 #include "state/slot_index.h"
 #include "state/unit.h"

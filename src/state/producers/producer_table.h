@@ -12,7 +12,7 @@
 #include "base/hash.h"
 #include "base/ids.h"
 #include "state/ledger.h"
-#include "state/log/partition.h"
+#include "state/partitions/partition.h"
 #include "state/producers/runs.h"
 #include "state/slab.h"
 #include "state/slot_index.h"

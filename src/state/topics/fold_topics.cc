@@ -5,7 +5,7 @@
 #include "state/commands/delete_topics.h"
 #include "state/fold.h"
 #include "state/limits.h"
-#include "state/log/drop.h"
+#include "state/partitions/drop.h"
 #include "state/topics/configs.h"
 #include "state/topics/names.h"
 
