@@ -63,6 +63,7 @@ set_source_files_properties(src/base/version.cc PROPERTIES COMPILE_DEFINITIONS "
 add_library(weir_record_testdata INTERFACE)
 target_compile_definitions(weir_record_testdata INTERFACE "WEIR_RECORD_TESTDATA=\"${CMAKE_SOURCE_DIR}/src/record/testdata\"")
 set(WEIR_TEST_EXTRA_record weir_record_testdata)
+set(WEIR_TEST_EXTRA_broker_handlers weir_record_testdata)
 
 # Where the tests of src/state find the recorded logs and formats.
 add_library(weir_state_golden INTERFACE)
@@ -74,15 +75,12 @@ add_library(weir_engine_testdata INTERFACE)
 target_compile_definitions(weir_engine_testdata INTERFACE "WEIR_ENGINE_TESTDATA=\"${CMAKE_SOURCE_DIR}/src/engine/segment/testdata\"")
 set(WEIR_TEST_EXTRA_engine weir_engine_testdata)
 
-# The file store and the file log are tested on the real disk, too.
-set(WEIR_TEST_EXTRA_objstore_file weir_rt_asio)
-# The S3 driver is tested on real servers, too.
-set(WEIR_TEST_EXTRA_objstore_s3 weir_rt_asio weir_rt_sim weir_http_curl gtest)
-set(WEIR_TEST_EXTRA_objstore_gcs weir_rt_asio weir_http_curl)
-set(WEIR_TEST_EXTRA_commitlog weir_rt_asio weir_objstore_file)
+# The benchmark of the S3 driver shares helpers with its tests.
+set(WEIR_TEST_EXTRA_objstore_s3 gtest)
 
 enable_testing()
 weir_add_layers()
 include(cmake/Sim.cmake)
 include(cmake/Scale.cmake)
 include(cmake/Bench.cmake)
+include(cmake/Install.cmake)

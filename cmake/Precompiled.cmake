@@ -10,6 +10,9 @@ set(WEIR_PCH_STD <algorithm> <array> <atomic> <bit> <chrono> <compare> <concepts
   <cstring> <deque> <expected> <functional> <limits> <map> <memory> <mutex> <optional> <set> <span> <string>
   <string_view> <type_traits> <unordered_map> <utility> <variant> <vector>)
 
+# Optimising GoogleTest's macros takes longer than running them. The libraries under test stay optimised.
+set(WEIR_TEST_OPTIONS "$<$<CONFIG:RelWithDebInfo>:-O0>")
+
 function(weir_add_precompiled_headers)
   if(NOT WEIR_PCH)
     return()
@@ -19,6 +22,7 @@ function(weir_add_precompiled_headers)
   target_precompile_headers(weir_pch PRIVATE ${WEIR_PCH_STD})
   add_library(weir_test_pch OBJECT EXCLUDE_FROM_ALL "${CMAKE_BINARY_DIR}/pch/empty.cc")
   target_precompile_headers(weir_test_pch PRIVATE ${WEIR_PCH_STD} <gmock/gmock.h> <gtest/gtest.h>)
+  target_compile_options(weir_test_pch PRIVATE ${WEIR_TEST_OPTIONS})
   foreach(target weir_pch weir_test_pch)
     # Without a time stamp inside, equal headers give an equal file, and ccache can find what was compiled with it.
     target_compile_options(${target} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
@@ -27,6 +31,9 @@ endfunction()
 
 # weir_use_precompiled(TARGET OWNER): OWNER is weir_pch or weir_test_pch.
 function(weir_use_precompiled target owner)
+  if(owner STREQUAL "weir_test_pch")
+    target_compile_options(${target} PRIVATE ${WEIR_TEST_OPTIONS})
+  endif()
   if(WEIR_PCH)
     target_precompile_headers(${target} REUSE_FROM ${owner})
   endif()

@@ -31,6 +31,13 @@ std::int64_t gauge_value(std::uint64_t value) {
   return std::in_range<std::int64_t>(value) ? static_cast<std::int64_t>(value) : INT64_MAX;
 }
 
+std::map<std::string_view, Gauge*> declare_status_gauges(Metrics& metrics) {
+  std::map<std::string_view, Gauge*> gauges;
+  for (const api::StatusGauge& gauge : api::kStatusGauges)
+    gauges[gauge.value_name] = &metrics.gauge(gauge.metric, gauge.help);
+  return gauges;
+}
+
 std::size_t decisions_limit(const http::Request& request) {
   std::string_view text = request.query_value("limit");
   Result<std::int64_t> limit = parse_integer(text);
@@ -42,7 +49,8 @@ std::size_t decisions_limit(const http::Request& request) {
 
 /// What one look at the engine shows; nothing while there is none.
 struct AdminHandler::Snapshot {
-  std::optional<engine::Status> status;
+  std::optional<api::Status> status;
+  std::optional<std::string> not_ready_reason;
   CatalogSummary catalog;
 };
 
@@ -50,12 +58,7 @@ AdminHandler::AdminHandler(rt::Loop& loop, AdminSources sources)
     : loop_(loop),
       sources_(std::move(sources)),
       ready_(sources_.metrics.gauge("weir_ready", "Whether clients are served.")),
-      folded_(sources_.metrics.gauge("weir_folded_position", "Last log position in the state.")),
-      parked_(sources_.metrics.gauge("weir_parked_fetches", "Fetches that wait for data.")),
-      parked_groups_(sources_.metrics.gauge("weir_parked_group_calls",
-                                            "Joins and syncs that wait for their group.")),
-      pending_(sources_.metrics.gauge("weir_pending_commands", "Commands not committed yet.")),
-      barriers_(sources_.metrics.gauge("weir_barriers_waiting", "Barriers not passed yet.")),
+      status_gauges_(declare_status_gauges(sources_.metrics)),
       topics_(sources_.metrics.gauge("weir_topics", "Topics of the cluster.")),
       brokers_(sources_.metrics.gauge("weir_live_brokers", "Live brokers of the cluster.")) {
   std::string labels = "version=\"" + std::string(version()) + "\"";
@@ -64,10 +67,11 @@ AdminHandler::AdminHandler(rt::Loop& loop, AdminSources sources)
 
 rt::Task<AdminHandler::Snapshot> AdminHandler::snapshot() {
   Snapshot result;
-  if (engine::Engine* engine = engine_) {
+  if (api::Engine* engine = engine_) {
     co_await rt::resume_on(engine->loop());
     result.status = engine->status();
-    const state::Catalog& catalog = engine->catalog();
+    result.not_ready_reason = engine->not_ready_reason();
+    const api::Catalog& catalog = engine->catalog();
     result.catalog = {.cluster_id = catalog.cluster_id(),
                       .topics = catalog.topic_count(),
                       .placement_epoch = catalog.placement_epoch(),
@@ -85,13 +89,14 @@ void AdminHandler::update_gauges(const Snapshot& snapshot) {
     sources_.metrics.gauge("weir_memory_pool_limit_bytes", "Size of a pool.", labels)
         .set(gauge_value(pool->bytes_max()));
   }
-  ready_.set(snapshot.status && snapshot.status->ready ? 1 : 0);
+  ready_.set(snapshot.status && !snapshot.not_ready_reason ? 1 : 0);
   if (!snapshot.status) return;
-  folded_.set(gauge_value(snapshot.status->folded.value));
-  parked_.set(gauge_value(snapshot.status->parked_fetches));
-  parked_groups_.set(gauge_value(snapshot.status->parked_group_calls));
-  pending_.set(gauge_value(snapshot.status->pending_commands));
-  barriers_.set(gauge_value(snapshot.status->barriers_waiting));
+  for (const auto& [name, value] : *snapshot.status) {
+    const auto gauge = status_gauges_.find(name);
+    const auto* number = std::get_if<std::uint64_t>(&value);
+    if (gauge != status_gauges_.end() && number != nullptr)
+      gauge->second->set(gauge_value(*number));
+  }
   topics_.set(gauge_value(snapshot.catalog.topics));
   brokers_.set(gauge_value(snapshot.catalog.brokers.size()));
 }
@@ -114,10 +119,14 @@ rt::Task<http::Response> AdminHandler::handle(const http::Request& request) {
     co_return http::Response{.content_type = "text/plain; version=0.0.4; charset=utf-8",
                              .body = sources_.metrics.render()};
   }
-  if (!now.status) co_return http::Response{.status = 503, .body = "starting\n"};
+  if (!now.status) {
+    const std::string trouble = sources_.start_trouble ? sources_.start_trouble() : "";
+    co_return http::Response{
+        .status = 503, .body = trouble.empty() ? "starting\n" : "starting: " + trouble + "\n"};
+  }
   if (request.path == "/readyz") {
-    if (now.status->ready) co_return http::Response{.body = "ready\n"};
-    co_return http::Response{.status = 503, .body = not_ready_reason(*now.status) + "\n"};
+    if (!now.not_ready_reason) co_return http::Response{.body = "ready\n"};
+    co_return http::Response{.status = 503, .body = *now.not_ready_reason + "\n"};
   }
   co_return http::Response{.content_type = "application/json",
                            .body = state_page(*now.status, now.catalog, sources_.pools)};

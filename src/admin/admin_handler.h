@@ -3,8 +3,14 @@
 //
 // Everything is read only. Engine state is read on the engine's loop, so a broker whose engine
 // hangs does not answer its health check.
+//
+// Tests: admin_server_test.cc.
 #pragma once
 
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/engine.h"
@@ -20,16 +26,20 @@ struct AdminSources {
   Metrics& metrics;
   std::vector<const MemoryPool*> pools = {};
   std::vector<const DecisionRing*> rings = {};
+  /// What keeps the broker from starting, or nothing. Called on the server's loop; may be empty.
+  std::function<std::string()> start_trouble = {};
 };
 
 class AdminHandler final : public http::Handler {
  public:
-  /// `loop` is the server's.
+  /// The handler runs on `loop`, which is the loop of its server.
   AdminHandler(rt::Loop& loop, AdminSources sources);
 
-  /// Until then, and after null, /readyz answers "starting". On the server's loop. The engine may
-  /// go only after the server has stopped, or after null and all requests.
-  void set_engine(engine::Engine* engine) { engine_ = engine; }
+  /// Without an engine, /readyz answers "starting". Call this on the server's loop. The engine must
+  /// live until the server has stopped, or until null was set and all requests have ended.
+  void set_engine(api::Engine* engine) { engine_ = engine; }
+  /// Adds a ring that was made after the handler. Call this on the server's loop.
+  void add_ring(const DecisionRing& ring) { sources_.rings.push_back(&ring); }
 
   rt::Task<http::Response> handle(const http::Request& request) override;
 
@@ -40,13 +50,10 @@ class AdminHandler final : public http::Handler {
 
   rt::Loop& loop_;
   AdminSources sources_;
-  engine::Engine* engine_ = nullptr;
+  api::Engine* engine_ = nullptr;
   Gauge& ready_;
-  Gauge& folded_;
-  Gauge& parked_;
-  Gauge& parked_groups_;
-  Gauge& pending_;
-  Gauge& barriers_;
+  /// Maps the name of a value in the status to the gauge that shows it.
+  std::map<std::string_view, Gauge*> status_gauges_;
   Gauge& topics_;
   Gauge& brokers_;
 };

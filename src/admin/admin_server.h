@@ -16,8 +16,9 @@ class AdminServer {
                                                     const rt::Endpoint& at, AdminSources sources,
                                                     Logger& log);
 
-  /// See AdminHandler.
-  void set_engine(engine::Engine* engine) { handler_.set_engine(engine); }
+  /// These two pass their argument on to the AdminHandler.
+  void set_engine(api::Engine* engine) { handler_.set_engine(engine); }
+  void add_ring(const DecisionRing& ring) { handler_.add_ring(ring); }
   /// The bound address, for the ready line.
   rt::Endpoint local() const { return server_.local(); }
   rt::Task<void> stop() { return server_.stop(); }

@@ -8,97 +8,106 @@
 namespace weir::admin {
 namespace {
 
-class FakeCatalog final : public state::Catalog {
+class FakeCatalog final : public api::Catalog {
  public:
   const std::string& cluster_id() const override { return id; }
-  const state::TopicInfo* topic(std::string_view) const override { return nullptr; }
-  const state::TopicInfo* topic(TopicId) const override { return nullptr; }
-  std::optional<state::PartitionInfo> partition(state::PartitionRef) const override { return {}; }
-  std::vector<state::ProducerInfo> producers(state::PartitionRef) const override { return {}; }
+  const api::TopicInfo* topic(std::string_view) const override { return nullptr; }
+  const api::TopicInfo* topic(TopicId) const override { return nullptr; }
+  std::optional<api::PartitionInfo> partition(api::PartitionRef) const override { return {}; }
+  std::vector<api::ProducerInfo> producers(api::PartitionRef) const override { return {}; }
   std::size_t topic_count() const override { return 3; }
   void visit_topics(std::string_view,
-                    const std::function<bool(const state::TopicInfo&)>&) const override {}
-  const std::vector<state::BrokerInfo>& brokers() const override { return live; }
+                    const std::function<bool(const api::TopicInfo&)>&) const override {}
+  const std::vector<api::BrokerInfo>& brokers() const override { return live; }
   LeaderEpoch placement_epoch() const override { return LeaderEpoch(5); }
-  const state::ConfigMap& broker_configs(NodeId) const override { return configs; }
+  const api::ConfigMap& broker_configs(NodeId) const override { return configs; }
   std::int32_t broker_config_version(NodeId) const override { return 0; }
-  const state::ConfigMap& resource_configs(state::ResourceType, std::string_view) const override {
+  const api::ConfigMap& resource_configs(api::ConfigResource, std::string_view) const override {
     return configs;
   }
-  std::int32_t resource_config_version(state::ResourceType, std::string_view) const override {
+  std::int32_t resource_config_version(api::ConfigResource, std::string_view) const override {
     return 0;
   }
   std::int32_t resources_version() const override { return 0; }
   void visit_resources(
-      state::ResourceType,
-      const std::function<void(const std::string&, const state::ConfigMap&)>&) const override {}
+      api::ConfigResource,
+      const std::function<void(const std::string&, const api::ConfigMap&)>&) const override {}
 
   std::string id = "weir-\"x\"";
-  std::vector<state::BrokerInfo> live{
+  std::vector<api::BrokerInfo> live{
       {.node_id = NodeId(1), .zone = "z1", .endpoints = {{"PLAINTEXT", "plaintext", "h", 9092}}}};
-  state::ConfigMap configs;
+  api::ConfigMap configs;
 };
 
 /// Knows only where it stands; all else must not be asked by admin pages.
-class FakeEngine final : public engine::Engine {
+class FakeEngine final : public api::Engine {
  public:
   explicit FakeEngine(rt::Loop& loop) : loop_(loop) {}
   rt::Loop& loop() override { return loop_; }
-  const state::Catalog& catalog() const override { return catalog_; }
-  engine::Status status() const override {
+  const api::Catalog& catalog() const override { return catalog_; }
+  api::Status status() const override {
     EXPECT_TRUE(loop_.is_current()) << "engine state is read on the engine's loop";
     return now;
   }
+  std::optional<std::string> not_ready_reason() const override { return not_ready; }
+  Position folded() const override { return Position(41); }
+  FeatureLevel feature_level() const override { return FeatureLevel(1); }
   NodeId node_id() const override { return NodeId(1); }
-  rt::Task<Result<void>> barrier(MonoTime) override { co_return Result<void>(); }
-  rt::Task<std::vector<engine::ProduceOutcome>> produce(std::vector<engine::ProduceItem>,
-                                                        MonoTime) override {
-    co_return std::vector<engine::ProduceOutcome>();
+  rt::Task<Result<void>> barrier(MonoTime, std::vector<api::NamedTopic>) override {
+    co_return Result<void>();
   }
-  rt::Task<std::vector<engine::FetchedPartition>> fetch(std::vector<engine::FetchItem>,
-                                                        engine::FetchOptions,
-                                                        const bool*) override {
-    co_return std::vector<engine::FetchedPartition>();
+  rt::Task<std::vector<api::ProduceOutcome>> produce(std::vector<api::ProduceItem>,
+                                                     MonoTime) override {
+    co_return std::vector<api::ProduceOutcome>();
+  }
+  rt::Task<std::vector<api::FetchedPartition>> fetch(std::vector<api::FetchItem>, api::FetchOptions,
+                                                     const bool*) override {
+    co_return std::vector<api::FetchedPartition>();
   }
   void wake_parked() override {}
-  rt::Task<std::vector<engine::TimestampAnswer>> find_timestamps(
-      std::vector<engine::TimestampQuery>, MonoTime) override {
-    co_return std::vector<engine::TimestampAnswer>();
+  rt::Task<std::vector<api::TimestampAnswer>> find_timestamps(std::vector<api::TimestampQuery>,
+                                                              MonoTime) override {
+    co_return std::vector<api::TimestampAnswer>();
   }
-  rt::Task<std::vector<engine::CreateTopicOutcome>> create_topics(std::vector<engine::NewTopic>,
-                                                                  MonoTime) override {
-    co_return std::vector<engine::CreateTopicOutcome>();
+  rt::Task<std::vector<api::CreateTopicOutcome>> create_topics(std::vector<api::NewTopic>,
+                                                               MonoTime) override {
+    co_return std::vector<api::CreateTopicOutcome>();
   }
-  rt::Task<std::vector<engine::Outcome>> delete_topics(std::vector<TopicId>, MonoTime) override {
-    co_return std::vector<engine::Outcome>();
+  rt::Task<std::vector<api::Outcome>> delete_topics(std::vector<TopicId>, MonoTime) override {
+    co_return std::vector<api::Outcome>();
   }
-  rt::Task<std::vector<engine::Outcome>> create_partitions(std::vector<engine::GrowTopic>,
-                                                           MonoTime) override {
-    co_return std::vector<engine::Outcome>();
+  rt::Task<std::vector<api::Outcome>> create_partitions(std::vector<api::GrowTopic>,
+                                                        MonoTime) override {
+    co_return std::vector<api::Outcome>();
   }
-  rt::Task<std::vector<engine::Outcome>> alter_configs(std::vector<engine::AlterConfig>,
-                                                       MonoTime) override {
-    co_return std::vector<engine::Outcome>();
+  rt::Task<std::vector<api::Outcome>> alter_configs(std::vector<api::AlterConfig>,
+                                                    MonoTime) override {
+    co_return std::vector<api::Outcome>();
   }
-  rt::Task<std::vector<engine::DeleteRecordsOutcome>> delete_records(
-      std::vector<engine::DeleteRecordsItem>, MonoTime) override {
-    co_return std::vector<engine::DeleteRecordsOutcome>();
+  rt::Task<std::vector<api::DeleteRecordsOutcome>> delete_records(
+      std::vector<api::DeleteRecordsItem>, MonoTime) override {
+    co_return std::vector<api::DeleteRecordsOutcome>();
   }
-  rt::Task<engine::Outcome> raise_feature_level(FeatureLevel, MonoTime) override {
-    co_return engine::Outcome();
+  rt::Task<api::Outcome> raise_feature_level(FeatureLevel, MonoTime) override {
+    co_return api::Outcome();
   }
-  rt::Task<engine::Outcome> expire_broker(NodeId, MonoTime) override {
-    co_return engine::Outcome();
-  }
+  rt::Task<api::Outcome> expire_broker(NodeId, MonoTime) override { co_return api::Outcome(); }
   rt::Task<Result<ProducerId>> new_producer_id(MonoTime) override { co_return ProducerId(1); }
-  engine::ConsumerGroupApi& consumer_groups() override {
+  api::ConsumerGroupApi& consumer_groups() override {
     ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
   }
-  engine::GroupApi& groups() override {
+  api::OffsetApi& offsets() override {
+    ensure_failed("nobody asks for offsets here", __FILE__, __LINE__);
+  }
+  api::GroupDirectoryApi& group_directory() override {
+    ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
+  }
+  api::GroupApi& groups() override {
     ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
   }
 
-  engine::Status now;
+  api::Status now;
+  std::optional<std::string> not_ready;
 
  private:
   rt::Loop& loop_;
@@ -130,8 +139,11 @@ class AdminServerTest : public testing::Test {
                            {.metrics = metrics_, .pools = {&pool_}, .rings = {&ring_}}, log_);
     EXPECT_TRUE(server);
     server_ = std::move(*server);
-    engine_.now = {.folded = Position(41), .node_id = NodeId(1), .ready = true};
-    engine_.now.state_digest_high = 0xabc;
+    std::vector<api::Status> table(2);
+    table.front().push_back({"text", "a"});
+    engine_.now = {{"folded", 41u},
+                   {"unknown", std::monostate()},
+                   {"section", api::Status{{"flag", true}, {"table", table}}}};
   }
   ~AdminServerTest() override {
     broker_.spawn(server_->stop());
@@ -159,30 +171,24 @@ class AdminServerTest : public testing::Test {
   std::unique_ptr<AdminServer> server_;
 };
 
-TEST_F(AdminServerTest, IsHealthyButNotReadyBeforeThereIsAnEngine) {
+TEST_F(AdminServerTest, is_healthy_but_not_ready_before_there_is_an_engine) {
   expect(ask("GET", "/healthz"), {"HTTP/1.1 200 OK", "\r\n\r\nok\n"});
   expect(ask("GET", "/readyz"), {"HTTP/1.1 503 ", "starting"});
-  expect(ask("GET", "/metrics"), {"200 OK", "weir_ready 0\n"});
+  expect(ask("GET", "/metrics"), {"200 OK", "weir_ready 0\n", "weir_parked_fetches 0\n"});
 }
 
-TEST_F(AdminServerTest, ReadyFollowsTheEngineAndSaysWhyNot) {
+TEST_F(AdminServerTest, ready_follows_the_engine_and_says_why_not) {
   server_->set_engine(&engine_);
   expect(ask("GET", "/readyz"), {"200 OK", "ready\n"});
-  engine_.now.ready = false;
-  expect(ask("GET", "/readyz"), {"503 Service Unavailable", "catching up or draining"});
-  engine_.now.node_id.reset();
-  expect(ask("GET", "/readyz"), {"503 ", "not registered yet"});
-  engine_.now.commit_trouble = "no space left";
-  expect(ask("GET", "/readyz"), {"503 ", "cannot commit: no space left"});
-  engine_.now.halted = "the log is another cluster's";
-  expect(ask("GET", "/readyz"), {"503 ", "halted: the log is another cluster's"});
+  engine_.not_ready = "cannot commit: no space left";
+  expect(ask("GET", "/readyz"), {"503 Service Unavailable", "cannot commit: no space left\n"});
   expect(ask("GET", "/healthz"), {"200 OK"});
 }
 
-TEST_F(AdminServerTest, MetricsHoldTheRegistryAndTheEnginesGauges) {
+TEST_F(AdminServerTest, metrics_hold_the_registry_and_the_engines_gauges) {
   metrics_.counter("weir_requests_total", "Requests.", "api=\"Fetch\"").add(5);
   server_->set_engine(&engine_);
-  engine_.now.parked_fetches = 12;
+  engine_.now.push_back({"parked_fetches", 12u});
   expect(
       ask("GET", "/metrics"),
       {"Content-Type: text/plain; version=0.0.4", "weir_requests_total{api=\"Fetch\"} 5\n",
@@ -191,15 +197,15 @@ TEST_F(AdminServerTest, MetricsHoldTheRegistryAndTheEnginesGauges) {
        "weir_memory_pool_limit_bytes{pool=\"in\"} 1000\n", "weir_build_info{version=\""});
 }
 
-TEST_F(AdminServerTest, StateIsValidJson) {
+TEST_F(AdminServerTest, state_is_valid_json) {
   server_->set_engine(&engine_);
   expect(ask("GET", "/debug/state"),
          {"Content-Type: application/json", "{\"cluster_id\":\"weir-\\\"x\\\"\"", "\"folded\":41",
-          "\"state_digest\":\"0000000000000abc0000000000000000\"", "\"zone\":\"z1\"",
-          "{\"pool\":\"in\",\"used_bytes\":100,\"limit_bytes\":1000}"});
+          R"("unknown":null,"section":{"flag":true,"table":[{"text":"a"},{}]},"topics":3)",
+          "\"zone\":\"z1\"", "{\"pool\":\"in\",\"used_bytes\":100,\"limit_bytes\":1000}"});
 }
 
-TEST_F(AdminServerTest, DecisionsShowTheLastOnes) {
+TEST_F(AdminServerTest, decisions_show_the_last_ones) {
   expect(ask("GET", "/debug/decisions"),
          {"\"ring\":\"state\",\"recorded\":2",
           "{\"at_ns\":7,\"kind\":\"propose\",\"a\":11,\"b\":2,\"c\":0,\"label\":\"first\"}",
@@ -207,7 +213,7 @@ TEST_F(AdminServerTest, DecisionsShowTheLastOnes) {
   EXPECT_EQ(ask("GET", "/debug/decisions?limit=1").find("first"), std::string::npos);
 }
 
-TEST_F(AdminServerTest, OtherPathsAndMethodsAreRefused) {
+TEST_F(AdminServerTest, other_paths_and_methods_are_refused) {
   expect(ask("GET", "/nothing"), {"404 Not Found"});
   expect(ask("POST", "/nothing"), {"404 Not Found"});
   expect(ask("POST", "/metrics"), {"405 Method Not Allowed", "Allow: GET, HEAD\r\n"});

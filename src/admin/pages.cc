@@ -2,7 +2,7 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
-#include <cstdio>
+#include <variant>
 
 namespace weir::admin {
 namespace {
@@ -11,16 +11,30 @@ namespace json = boost::json;
 
 json::string text(std::string_view value) { return json::string(value.data(), value.size()); }
 
-/// 64-bit values that a JavaScript reader would round are text.
-std::string hex64(std::uint64_t value) {
-  char digits[17];
-  std::snprintf(digits, sizeof digits, "%016llx", static_cast<unsigned long long>(value));
-  return digits;
+json::object section_json(const api::Status& section);
+
+struct ValueJson {
+  json::value operator()(std::monostate) const { return nullptr; }
+  json::value operator()(bool flag) const { return flag; }
+  json::value operator()(std::uint64_t number) const { return number; }
+  json::value operator()(const std::string& words) const { return text(words); }
+  json::value operator()(const api::Status& section) const { return section_json(section); }
+  json::value operator()(const std::vector<api::Status>& table) const {
+    json::array rows;
+    for (const api::Status& row : table) rows.push_back(section_json(row));
+    return rows;
+  }
+};
+
+json::object section_json(const api::Status& section) {
+  json::object out;
+  for (const auto& [name, value] : section) out[name] = std::visit(ValueJson(), value);
+  return out;
 }
 
-json::object broker_json(const state::BrokerInfo& broker) {
+json::object broker_json(const api::BrokerInfo& broker) {
   json::array endpoints;
-  for (const state::BrokerEndpoint& endpoint : broker.endpoints)
+  for (const api::BrokerEndpoint& endpoint : broker.endpoints)
     endpoints.push_back(json::object{{"listener", text(endpoint.listener)},
                                      {"protocol", text(endpoint.protocol)},
                                      {"host", text(endpoint.host)},
@@ -36,42 +50,15 @@ json::object broker_json(const state::BrokerInfo& broker) {
 
 }  // namespace
 
-std::string not_ready_reason(const engine::Status& status) {
-  if (!status.halted.empty()) return "halted: " + status.halted;
-  if (!status.commit_trouble.empty()) return "cannot commit: " + status.commit_trouble;
-  if (!status.node_id) return "not registered yet";
-  return "catching up or draining";
-}
-
-std::string state_page(const engine::Status& status, const CatalogSummary& catalog,
+std::string state_page(const api::Status& status, const CatalogSummary& catalog,
                        const std::vector<const MemoryPool*>& pools) {
-  json::object page{{"cluster_id", text(catalog.cluster_id)},
-                    {"ready", status.ready},
-                    {"folded", status.folded.value},
-                    {"feature_level", status.feature_level.value},
-                    {"incarnation", text(status.incarnation.hex())}};
-  page["node_id"] = status.node_id ? json::value(status.node_id->value) : json::value(nullptr);
-  if (!status.ready) page["reason"] = text(not_ready_reason(status));
-  page["state_digest"] = text(hex64(status.state_digest_high) + hex64(status.state_digest_low));
-  page["parked_fetches"] = status.parked_fetches;
-  page["parked_group_calls"] = status.parked_group_calls;
-  page["pending_commands"] = status.pending_commands;
-  page["barriers_waiting"] = status.barriers_waiting;
-  json::array jobs;
-  for (const engine::MaintenanceStatus& job : status.maintenance)
-    jobs.push_back(json::object{{"job", text(job.job)},
-                                {"rounds", job.rounds},
-                                {"failures", job.failures},
-                                {"last_error", text(job.last_error)}});
-  page["maintenance"] = json::object{{"horizon", status.horizon.value},
-                                     {"segments", status.segments},
-                                     {"awaiting_deletion", status.segments_awaiting_deletion},
-                                     {"snapshots_disputed", status.snapshots_disputed},
-                                     {"jobs", std::move(jobs)}};
+  json::object page;
+  page["cluster_id"] = text(catalog.cluster_id);
+  for (const auto& [name, value] : status) page[name] = std::visit(ValueJson(), value);
   page["topics"] = catalog.topics;
   page["placement_epoch"] = catalog.placement_epoch.value;
   json::array brokers;
-  for (const state::BrokerInfo& broker : catalog.brokers) brokers.push_back(broker_json(broker));
+  for (const api::BrokerInfo& broker : catalog.brokers) brokers.push_back(broker_json(broker));
   page["brokers"] = std::move(brokers);
   json::array memory;
   for (const MemoryPool* pool : pools)

@@ -2,7 +2,9 @@
 //
 // Any broker serves any member. A heartbeat that changes nothing costs no request to the store;
 // what is refused was refused by the fold or after a barrier. Kafka's types and codes do not appear
-// here. docs/design.md, 9.
+// here.
+//
+// Tests: engine/groups/consumer_groups_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +12,14 @@
 #include <string>
 #include <vector>
 
+#include "api/catalog.h"
 #include "api/groups.h"
+#include "api/outcome.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "rt/task.h"
-#include "state/consumer_groups/assignment.h"
-#include "state/refusal.h"
 
-namespace weir::engine {
+namespace weir::api {
 
 /// The settings of a group that a request is served by; the broker reads them from its
 /// configuration and the group's own.
@@ -26,7 +28,7 @@ struct ConsumerGroupSettings {
   /// Least time between two assignments.
   std::int32_t assignment_interval_ms = 1'000;
   std::int32_t members_max = 0x7fffffff;
-  /// For members that do not ask for one.
+  /// This assignor is used if no member asks for one.
   std::string default_assignor = "uniform";
   bool may_upgrade = true;
   bool may_downgrade = true;
@@ -35,31 +37,33 @@ struct ConsumerGroupSettings {
 struct ConsumerHeartbeat {
   std::string group;
   std::string member;
-  /// 0 joins.
+  /// The broker made the id up, and the client learns it only from a successful answer.
+  bool member_is_drawn = false;
+  /// A heartbeat with epoch 0 joins the group.
   std::int32_t epoch = 0;
   std::optional<std::string> instance;
   std::optional<std::string> rack;
   std::string client_id;
   std::string client_host;
-  /// -1: as before.
+  /// A time-out of -1 keeps the one that the member sent before.
   std::int32_t rebalance_timeout_ms = -1;
   std::optional<std::vector<std::string>> topics;
   std::optional<std::string> regex;
   std::optional<std::string> assignor;
   /// What the member holds, if it says so.
-  std::optional<std::vector<state::PartitionRef>> owned;
+  std::optional<std::vector<PartitionRef>> owned;
   ConsumerGroupSettings settings;
 
-  /// It says everything, so it wants to be told everything.
+  /// Whether the member has sent all its fields, and so expects its whole assignment back.
   bool full() const {
     return epoch == 0 || (rebalance_timeout_ms >= 0 && owned && (topics || regex));
   }
 };
 
-struct ConsumerHeartbeatAnswer : GroupOutcome {
+struct ConsumerHeartbeatAnswer : Outcome {
   std::int32_t epoch = 0;
-  /// Nothing: as the member knows it.
-  std::optional<state::PartitionList> assignment;
+  /// The assignment is left out if the member knows it already.
+  std::optional<PartitionList> assignment;
 };
 
 struct ConsumerMemberDescription {
@@ -71,12 +75,12 @@ struct ConsumerMemberDescription {
   std::string client_host;
   std::vector<std::string> topics;
   std::optional<std::string> regex;
-  state::PartitionList assigned;
-  state::PartitionList target;
+  PartitionList assigned;
+  PartitionList target;
   bool classic = false;
 };
 
-struct ConsumerGroupDescription : GroupOutcome {
+struct ConsumerGroupDescription : Outcome {
   std::string group;
   /// Kafka's name of the state: Empty, Assigning, Reconciling, Stable.
   std::string state;
@@ -93,16 +97,15 @@ class ConsumerGroupApi {
   /// Waits, a short time, for the assignment that the heartbeat calls for.
   virtual rt::Task<ConsumerHeartbeatAnswer> heartbeat(ConsumerHeartbeat request,
                                                       MonoTime deadline) = 0;
-  /// `temporary`: a static member that comes back and keeps its partitions.
-  virtual rt::Task<GroupOutcome> leave(MemberId member, bool temporary,
-                                       ConsumerGroupSettings settings, MonoTime deadline) = 0;
-  /// After a barrier. A group of another kind is `group_not_found`.
+  /// Removes a member. A static member that leaves as `temporary` keeps its partitions.
+  virtual rt::Task<Outcome> leave(MemberId member, bool temporary, ConsumerGroupSettings settings,
+                                  MonoTime deadline) = 0;
+  /// Describes the groups after a barrier. A classic group is `group_not_found`.
   virtual rt::Task<std::vector<ConsumerGroupDescription>> describe(std::vector<std::string> groups,
                                                                    std::string default_assignor,
                                                                    MonoTime deadline) = 0;
+  /// Says in a sentence why an expression cannot be subscribed to; empty if it can.
+  virtual std::string regex_problem(const std::string& regex) const = 0;
 };
 
-/// Why an expression cannot be subscribed to, as a sentence; empty if it can.
-std::string regex_problem(const std::string& regex);
-
-}  // namespace weir::engine
+}  // namespace weir::api

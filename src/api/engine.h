@@ -12,6 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "api/catalog.h"
+#include "api/outcome.h"
+#include "api/status.h"
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/result.h"
@@ -19,22 +22,17 @@
 #include "record/batch_info.h"
 #include "rt/loop.h"
 #include "rt/task.h"
-#include "state/catalog.h"
-#include "state/refusal.h"
 
-namespace weir::engine {
+namespace weir::api {
 
-using state::PartitionRef;
-using state::Refusal;
+/// A topic and some of its partitions, as a request names them: by id unless that is nil, else by
+/// name. They need not exist.
+struct NamedTopic {
+  std::string name;
+  TopicId id;
+  std::vector<std::int32_t> partitions;
 
-/// What became of one item of a request. Exactly one of three: done, refused by the state, or
-/// failed on the way
-/// (`failure`: timed_out, unavailable, out_of_space, corrupt, cancelled).
-struct Outcome {
-  Refusal refusal = Refusal::none;
-  std::optional<Error> failure;
-
-  bool ok() const { return refusal == Refusal::none && !failure; }
+  friend bool operator==(const NamedTopic&, const NamedTopic&) = default;
 };
 
 struct ProduceItem {
@@ -45,7 +43,8 @@ struct ProduceItem {
 };
 
 struct ProduceOutcome : Outcome {
-  /// Of the first record; -1 where it is not known (duplicate_forgotten) or nothing was appended.
+  /// The offset of the first record, or -1 if it is unknown (duplicate_forgotten) or nothing was
+  /// appended.
   Offset base_offset{-1};
   Offset log_start{-1};
   /// Set by the engine once the fate of the batch is known.
@@ -74,7 +73,7 @@ struct AbortedTransaction {
 };
 
 struct FetchedPartition : Outcome {
-  state::PartitionInfo info;
+  PartitionInfo info;
   /// Whole batches with final offsets, the first of which holds the asked offset.
   BytesChain records;
   std::vector<AbortedTransaction> aborted;
@@ -84,7 +83,7 @@ struct NewTopic {
   std::string name;
   std::int32_t partitions = 1;
   std::int16_t replication_factor = 1;
-  state::ConfigMap configs;
+  ConfigMap configs;
 };
 
 struct CreateTopicOutcome : Outcome {
@@ -96,13 +95,9 @@ struct GrowTopic {
   std::int32_t partitions = 0;
 };
 
-/// By Kafka's numbers.
-enum class ConfigResource : std::uint8_t { topic = 2, broker = 4, client_metrics = 16, group = 32 };
-
-/// Sets (value) or deletes (no value) keys of one resource, if its config version is still
-/// `guard_version`
-/// (-1: whatever it is). Topics, subscriptions and groups by name; brokers by decimal node id, ""
-/// for all.
+/// Changes the configs of one resource. A key without a value is deleted. The change is refused
+/// unless the config version still is `guard_version`, or that is -1. A broker is named by its node
+/// id in decimal, and all brokers by "".
 struct AlterConfig {
   ConfigResource resource = ConfigResource::topic;
   std::string name;
@@ -110,24 +105,24 @@ struct AlterConfig {
   std::vector<std::pair<std::string, std::optional<std::string>>> changes;
 };
 
-/// Special values of `TimestampQuery::timestamp_ms`.
+/// This timestamp asks for the record with the greatest timestamp.
 inline constexpr std::int64_t kQueryMaxTimestamp = -3;
 
 struct TimestampQuery {
   PartitionRef at;
-  /// First record with a timestamp at or after this; or kQueryMaxTimestamp.
+  /// Asks for the first record at or after this time, unless it is kQueryMaxTimestamp.
   std::int64_t timestamp_ms = 0;
 };
 
 struct TimestampAnswer : Outcome {
-  /// -1 and -1 when no record matches.
+  /// Offset and timestamp are both -1 when no record matches.
   Offset offset{-1};
   std::int64_t timestamp_ms = -1;
 };
 
 struct DeleteRecordsItem {
   PartitionRef at;
-  /// New start; -1 = the high watermark.
+  /// The partition will start at this offset; -1 stands for the high watermark.
   Offset before;
 };
 
@@ -135,58 +130,32 @@ struct DeleteRecordsOutcome : Outcome {
   Offset log_start{-1};
 };
 
-/// How one kind of maintenance fares at this broker.
-struct MaintenanceStatus {
-  std::string job;
-  std::uint64_t rounds = 0;
-  std::uint64_t failures = 0;
-  std::string last_error;
-};
-
-/// For admin: where the broker stands.
-struct Status {
-  Position folded;
-  FeatureLevel feature_level;
-  Incarnation incarnation;
-  std::optional<NodeId> node_id;
-  /// False until registered and caught up, while draining, while the engine is halted, and while
-  /// the store takes nothing.
-  bool ready = false;
-  /// Why nothing could be committed lately, if so; passes by itself.
-  std::string commit_trouble;
-  /// Why the engine stopped serving writes, if it did.
-  std::string halted;
-  std::size_t parked_fetches = 0;
-  std::size_t parked_group_calls = 0;
-  std::size_t pending_commands = 0;
-  std::size_t barriers_waiting = 0;
-  std::uint64_t state_digest_low = 0;
-  std::uint64_t state_digest_high = 0;
-  Position horizon;
-  std::size_t segments = 0;
-  std::size_t segments_awaiting_deletion = 0;
-  /// Why the log is not truncated, if brokers disagree about a snapshot.
-  bool snapshots_disputed = false;
-  std::vector<MaintenanceStatus> maintenance;
-};
-
-class ConsumerGroupApi;
 class ConsumerGroupApi;
 class GroupApi;
+class GroupDirectoryApi;
+class OffsetApi;
 
 class Engine {
  public:
   virtual ~Engine() = default;
 
   virtual rt::Loop& loop() = 0;
-  virtual const state::Catalog& catalog() const = 0;
+  virtual const Catalog& catalog() const = 0;
+  /// Returns everything that the engine shows to people. Nothing is decided by it.
   virtual Status status() const = 0;
+  /// Says why clients should not be sent here, or nothing while the engine is ready for them.
+  virtual std::optional<std::string> not_ready_reason() const = 0;
+  /// Returns the position of the last log entry that `catalog` includes.
+  virtual Position folded() const = 0;
+  virtual FeatureLevel feature_level() const = 0;
   /// Node id of this broker.
   virtual NodeId node_id() const = 0;
 
   /// Proof of having folded everything that was committed before this call. Errors: timed_out,
   /// unavailable.
-  virtual rt::Task<Result<void>> barrier(MonoTime deadline) = 0;
+  /// An engine whose partitions have logs of their own brings only those in `about` up to date.
+  /// They come as names, because a new topic has no known id until the barrier has found it.
+  virtual rt::Task<Result<void>> barrier(MonoTime deadline, std::vector<NamedTopic> about = {}) = 0;
 
   /// Appends all items in one commit where they fit. The order of calls is the order of appending:
   /// an item is queued before the task first suspends. One outcome per item.
@@ -205,6 +174,7 @@ class Engine {
   virtual rt::Task<std::vector<TimestampAnswer>> find_timestamps(
       std::vector<TimestampQuery> queries, MonoTime deadline) = 0;
 
+  /// The first topic is queued before the task first suspends.
   virtual rt::Task<std::vector<CreateTopicOutcome>> create_topics(std::vector<NewTopic> topics,
                                                                   MonoTime deadline) = 0;
   virtual rt::Task<std::vector<Outcome>> delete_topics(std::vector<TopicId> topics,
@@ -223,10 +193,11 @@ class Engine {
   /// A producer id that nobody else was or will be given.
   virtual rt::Task<Result<ProducerId>> new_producer_id(MonoTime deadline) = 0;
 
-  /// groups_api.h
+  /// Each of these interfaces has a header of its own in this folder.
   virtual GroupApi& groups() = 0;
-  /// consumer_groups_api.h
   virtual ConsumerGroupApi& consumer_groups() = 0;
+  virtual OffsetApi& offsets() = 0;
+  virtual GroupDirectoryApi& group_directory() = 0;
 };
 
-}  // namespace weir::engine
+}  // namespace weir::api

@@ -11,8 +11,9 @@ constexpr OptionSpec kOptions[] = {
     {.name = "store",
      .kind = OptionKind::url,
      .value_name = "URL",
-     .help = "Where the data lives: file:///DIRECTORY, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or "
-             "memory://. ${VAR} inserts a variable.",
+     .help =
+         "Where the data lives: a directory (/PATH, ./PATH or file:///PATH), s3://BUCKET/PREFIX, "
+         "gs://BUCKET/PREFIX or memory://. ${VAR} inserts a variable.",
      .fallback_note = "file://…/weir-data below the user's data directory",
      .from_environment = true},
     {.name = "log",
@@ -77,6 +78,13 @@ constexpr OptionSpec kOptions[] = {
      .help = "Budget for requests, buffers and cache.",
      .fallback_note = "a quarter of the RAM, at most 4GiB",
      .from_environment = true},
+    {.name = "disk-reserve",
+     .kind = OptionKind::size,
+     .value_name = "SIZE",
+     .help = "Refuse records when a directory's disk has only this much free, so that deleting "
+             "still works.",
+     .fallback_note = "a quarter of the disk, at most 256MiB",
+     .from_environment = true},
     {.name = "flush-interval-min",
      .kind = OptionKind::duration,
      .value_name = "DURATION",
@@ -98,7 +106,8 @@ constexpr OptionSpec kOptions[] = {
     {.name = "inline-bytes",
      .kind = OptionKind::size,
      .value_name = "SIZE",
-     .help = "A flush up to this size is written into the log entry itself; 0 never.",
+     .help =
+         "A flush up to this size is written into the log entry itself; 0 never, at most 15MiB.",
      .fallback_note = "by the log: 1MiB for files, 256KiB for S3",
      .from_environment = true},
     {.name = "request-budget",
@@ -112,9 +121,15 @@ constexpr OptionSpec kOptions[] = {
      .from_environment = true},
     {.name = "log-grace",
      .value_name = "DURATION|none",
-     .help =
-         "How long log entries stay after they are no longer needed; none trusts no clock at all.",
+     .help = "How long log entries stay after they are no longer needed, a minute at least; with "
+             "none this broker trusts no clock when it reads the log.",
      .fallback = "1h",
+     .from_environment = true},
+    {.name = "start-timeout",
+     .kind = OptionKind::duration,
+     .value_name = "DURATION",
+     .help = "Stop trying to start after this time if the store is slow or out of reach.",
+     .fallback = "forever",
      .from_environment = true},
     {.name = "drain-timeout",
      .kind = OptionKind::duration,

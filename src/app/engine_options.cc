@@ -4,6 +4,7 @@
 
 #include "base/ensure.h"
 #include "broker/config/config_def.h"
+#include "engine/limits.h"
 
 namespace weir::app {
 namespace {
@@ -11,14 +12,21 @@ namespace {
 /// A hundred years: more would not fit into a duration.
 constexpr std::int64_t kRetentionMinutesMax = 52'560'000;
 constexpr std::uint64_t kMergeBytesMin = 2u << 20;
-/// A budget that somebody asked for is kept, if commits wait seconds for it.
+/// A budget that somebody asked for is kept even if commits wait seconds for it.
 constexpr Duration kGivenGapMax = 5s;
 
 bool is_given(const BrokerOptions& options, std::string_view name) {
   return std::ranges::any_of(options.kafka, [&](const KafkaOption& o) { return o.name == name; });
 }
 
-/// Of an option that has a default; what is given was checked.
+/// The greatest number of milliseconds means "never", and would overflow as a Duration.
+std::optional<std::int64_t> parse_option(std::string_view name, const std::string& text) {
+  constexpr std::int64_t kMillisMax = kRetentionMinutesMax * 60'000;
+  const std::optional<std::int64_t> value = broker::config::parse_integer(text);
+  return value && name.ends_with(".ms") ? std::clamp(*value, -kMillisMax, kMillisMax) : value;
+}
+
+/// Returns the value of an option that has a default. A given value was checked before.
 std::int64_t kafka_integer(const BrokerOptions& options, std::string_view name) {
   const broker::config::ConfigDef* def =
       broker::config::find_def(broker::config::broker_defs(), name);
@@ -26,14 +34,14 @@ std::int64_t kafka_integer(const BrokerOptions& options, std::string_view name) 
   std::string text = def->default_value;
   for (const KafkaOption& option : options.kafka)
     if (option.name == name) text = option.value;
-  return broker::config::parse_integer(text).value_or(0);
+  return parse_option(name, text).value_or(0);
 }
 
-/// Absent where it is not given.
+/// Returns the value of an option, or nothing if it was not given.
 std::optional<std::int64_t> given_integer(const broker::config::StaticValues& given,
                                           const char* name) {
   auto found = given.find(name);
-  return found == given.end() ? std::nullopt : broker::config::parse_integer(found->second);
+  return found == given.end() ? std::nullopt : parse_option(name, found->second);
 }
 
 /// Each entry costs a request, vouchers too, and every peer reads every entry
@@ -80,8 +88,7 @@ void suit_stores(objstore::StoreKind store, objstore::StoreKind log, engine::Opt
   }
 }
 
-engine::Options engine_options(const BrokerOptions& options, const std::string& version,
-                               std::size_t cache_bytes) {
+engine::Options engine_options(const BrokerOptions& options, const std::string& version) {
   engine::Options out;
   out.cluster_id = options.cluster_id.value_or("");
   out.node_id = options.node_id;
@@ -97,13 +104,13 @@ engine::Options engine_options(const BrokerOptions& options, const std::string& 
     out.flush_interval_min = std::min(out.flush_interval_min, out.flush_interval_max);
   if (!options.flush_interval_max)
     out.flush_interval_max = std::max(out.flush_interval_min, out.flush_interval_max);
-  if (options.inline_bytes_max) out.inline_bytes = *options.inline_bytes_max;
+  if (options.inline_bytes_max)
+    out.inline_bytes = std::min<std::uint64_t>(*options.inline_bytes_max, engine::kInlineBytesMax);
   if (options.request_budget)
     out.request_budget = {static_cast<double>(*options.request_budget), kGivenGapMax};
   if (is_given(options, "broker.session.timeout.ms"))
     out.session_timeout = kafka_integer(options, "broker.session.timeout.ms") * 1ms;
   out.segment_bytes = options.segment_bytes_target;
-  out.cache_bytes = cache_bytes;
   const std::int64_t retention = kafka_integer(options, "offsets.retention.minutes");
   out.offsets_retention = std::min(retention, kRetentionMinutesMax) * 1min;
   out.offsets_retention_check = kafka_integer(options, "offsets.retention.check.interval.ms") * 1ms;
@@ -121,26 +128,33 @@ engine::MaintenanceOptions maintenance_options(const BrokerOptions& options,
     out.deletion_delay = 10s;
     out.merge_interval = 10s;
     out.merge_before_compaction = false;
+    out.requests_per_second = 100'000;
     out.clock_interval_idle = 1min;
   }
-  out.log_grace = options.log_grace.value_or(Duration(0));
+  out.log_grace = std::max(options.log_grace.value_or(Duration(0)), engine::kLogGraceMin);
+  if (!options.log_grace) out.log_grace_trusted = Duration(0);
   if (auto ms = given_integer(given, "log.retention.check.interval.ms"))
     out.retention_check = std::chrono::milliseconds(*ms);
+  if (auto ms = given_integer(given, "producer.id.expiration.ms"))
+    out.producer_expiration = std::chrono::milliseconds(*ms);
   if (auto ms = given_integer(given, "log.segment.delete.delay.ms"); ms && *ms >= 0) {
     out.deletion_delay = std::chrono::milliseconds(*ms);
     // An upload that takes longer is made again, so it is never very short.
     out.horizon_interval = std::clamp<Duration>(out.deletion_delay, 10s, out.horizon_interval);
   }
   out.compaction_memory_bytes =
-      std::min<std::uint64_t>(out.compaction_memory_bytes, memory_bytes / 8);
+      std::min<std::uint64_t>(out.compaction_memory_bytes, memory_bytes / 32);
   if (auto bytes = given_integer(given, "log.cleaner.dedupe.buffer.size"); bytes && *bytes > 0)
     out.compaction_memory_bytes =
         std::min<std::uint64_t>(static_cast<std::uint64_t>(*bytes), memory_bytes / 2);
   if (auto ms = given_integer(given, "log.cleaner.backoff.ms"))
     out.compaction_interval = std::max<Duration>(std::chrono::milliseconds(*ms), 1s);
-  // What a merge and a compaction hold while they work comes on top of the budget's pools.
-  out.merge_pass_bytes =
-      std::min<std::uint64_t>(out.merge_pass_bytes, std::max(memory_bytes * 3 / 8, kMergeBytesMin));
+  // With the keys above, a fifth of the memory (docs/adr/0011-maintenance.md).
+  const std::uint64_t pass_wanted = out.merge_pass_bytes;
+  out.merge_pass_bytes = std::clamp(memory_bytes / 8, kMergeBytesMin, pass_wanted);
+  out.merge_borrow_bytes = std::min(pass_wanted - out.merge_pass_bytes, memory_bytes / 6);
+  out.compaction_piece_bytes =
+      std::min<std::uint64_t>(out.compaction_piece_bytes, memory_bytes / 72);
   out.merge_segment_bytes = std::min(out.merge_segment_bytes, out.merge_pass_bytes);
   return out;
 }

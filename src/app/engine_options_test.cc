@@ -15,7 +15,7 @@ BrokerOptions on(std::string store, std::optional<std::string> log = std::nullop
   return options;
 }
 
-engine::Options told(const BrokerOptions& options) { return engine_options(options, "test", 1); }
+engine::Options told(const BrokerOptions& options) { return engine_options(options, "test"); }
 
 TEST(EngineOptionsTest, knows_stores_by_their_urls) {
   EXPECT_EQ(kind_of("file:///tmp/x"), StoreKind::local);
@@ -27,12 +27,26 @@ TEST(EngineOptionsTest, knows_stores_by_their_urls) {
   EXPECT_EQ(kind_of("gs://bucket"), StoreKind::gcs);
 }
 
+TEST(EngineOptionsTest, inline_flushes_are_no_larger_than_a_command_can_be) {
+  BrokerOptions options = on("memory://");
+  options.inline_bytes_max = 64u << 20;
+  EXPECT_EQ(told(options).inline_bytes, 15u << 20);
+}
+
+TEST(EngineOptionsTest, producers_expire_as_kafkas_option_says) {
+  EXPECT_EQ(maintenance_options(on("memory://"), {{"producer.id.expiration.ms", "5000"}}, 1u << 30)
+                .producer_expiration,
+            5s);
+}
+
 TEST(EngineOptionsTest, directories_are_fast_and_free) {
   engine::Options out = told(on("file:///tmp/x"));
   EXPECT_EQ(out.flush_interval_min, 0ms);
   EXPECT_EQ(out.flush_interval_max, 5ms);
   EXPECT_EQ(out.inline_bytes, 1u << 20);
   EXPECT_EQ(out.request_budget.requests_per_second, 0);
+  EXPECT_GE(maintenance_options(on("file:///tmp/x"), {}, 1u << 30).requests_per_second, 50'000u)
+      << "a merge reads every flush";
   EXPECT_EQ(out.session_timeout, 9s);
 }
 
@@ -52,6 +66,25 @@ TEST(EngineOptionsTest, stores_that_charge_get_a_budget_and_windows) {
   EXPECT_EQ(local_log.inline_bytes, 1u << 20);
   EXPECT_EQ(local_log.request_budget.commit_gap_max, 0ms);
   EXPECT_EQ(local_log.session_timeout, 9s);
+}
+
+TEST(EngineOptionsTest, merges_and_compaction_share_a_fifth_of_the_memory) {
+  for (std::uint64_t memory = 64u << 20; memory < 1ull << 36; memory *= 2) {
+    const engine::MaintenanceOptions out = maintenance_options(on("s3://bucket"), {}, memory);
+    EXPECT_LE(out.merge_pass_bytes + out.compaction_memory_bytes + 3 * out.compaction_piece_bytes,
+              memory / 5);
+  }
+}
+
+TEST(EngineOptionsTest, no_grace_is_shorter_than_what_other_brokers_rely_on) {
+  BrokerOptions options = on("s3://bucket");
+  options.log_grace = 24h;
+  const Duration trusted = maintenance_options(options, {}, 1u << 30).log_grace_trusted;
+  for (std::optional<Duration> grace : {std::optional<Duration>(1s), std::optional<Duration>()}) {
+    options.log_grace = grace;
+    EXPECT_GE(maintenance_options(options, {}, 1u << 30).log_grace, trusted);
+  }
+  EXPECT_EQ(maintenance_options(options, {}, 1u << 30).log_grace_trusted, 0s);
 }
 
 TEST(EngineOptionsTest, what_was_set_counts_more_than_the_store) {

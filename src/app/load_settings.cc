@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <memory>
 
 #include "app/properties.h"
@@ -40,6 +41,21 @@ std::string config_file_name(const cli::CommandSpec& command, const cli::Argumen
   return name;
 }
 
+std::string url_of_directory(const std::string& absolute_path) {
+  std::string url = "file://";
+  for (char c : absolute_path) {
+    // These have a meaning of their own in a store's URL.
+    switch (c) {
+      case '?': url.append("%3F"); break;
+      case '#': url.append("%23"); break;
+      case '%': url.append("%25"); break;
+      case '$': url.append("%24"); break;
+      default: url.push_back(c);
+    }
+  }
+  return url;
+}
+
 /// The directory for user data by the XDG convention; empty if the environment names none.
 std::string default_store_url(const cli::Environment& environment) {
   std::string path;
@@ -50,19 +66,28 @@ std::string default_store_url(const cli::Environment& environment) {
            home != environment.end() && home->second.starts_with('/'))
     path = home->second + "/.local/share";
   if (path.empty()) return {};
-  std::string url = "file://";
-  for (char c : path + "/weir-data") {
-    // These would end the path of a URL.
-    if (c == '?')
-      url.append("%3F");
-    else if (c == '#')
-      url.append("%23");
-    else if (c == '%')
-      url.append("%25");
-    else
-      url.push_back(c);
+  return url_of_directory(path + "/weir-data");
+}
+
+/// The rest of the program knows stores by URLs alone.
+Result<void> turn_paths_into_urls(cli::Settings& settings, const std::string& directory) {
+  for (const char* name : {"store", "log"}) {
+    const cli::OptionSpec* option = settings.command().find(name);
+    if (!option || option->kind != cli::OptionKind::url || !settings.has(name)) continue;
+    cli::Setting setting = settings.one(name);
+    if (setting.text.starts_with('.')) {
+      std::error_code error;
+      setting.text =
+          std::filesystem::weakly_canonical(below(directory, "./" + setting.text), error);
+      if (error)
+        return fail(ErrorCode::configuration,
+                    setting.source + ": cannot follow the path: " + error.message());
+    }
+    if (!setting.text.starts_with('/')) continue;
+    setting.text = url_of_directory(setting.text);
+    settings.set(name, {std::move(setting)});
   }
-  return url;
+  return {};
 }
 
 Result<void> add_default_store(cli::Settings& settings, const cli::Environment& environment) {
@@ -127,6 +152,7 @@ Result<cli::Settings> load_settings(const cli::CommandSpec& command,
                                       .file = file,
                                       .file_name = file_name});
   if (!settings) return settings;
+  WEIR_TRY(turn_paths_into_urls(*settings, inputs.directory));
   WEIR_TRY(add_default_store(*settings, inputs.environment));
   return settings;
 }

@@ -1,4 +1,6 @@
 // From the words of a command line to settings: reads the files that the options name.
+//
+// Tests: program_test.cc.
 #pragma once
 
 #include <span>
@@ -16,7 +18,8 @@ struct ProcessInputs {
   std::string directory;
 };
 
-/// Errors: invalid_argument, configuration (a file that cannot be read).
+/// Merges the command line, the environment and files. Errors: invalid_argument, configuration (a
+/// file that cannot be read).
 Result<cli::Settings> load_settings(const cli::CommandSpec& command,
                                     const cli::Arguments& arguments, const ProcessInputs& inputs);
 

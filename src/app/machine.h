@@ -19,15 +19,15 @@ namespace weir::app {
 /// The text of a file; as `read_small_file` (load_settings.h).
 using ReadText = std::function<Result<std::string>(const std::string& path)>;
 
-/// Bytes; nothing if no control group limits them. `read` sees /proc and /sys; what it cannot read
-/// limits nothing.
+/// Returns the control group's memory limit in bytes, if there is one. `read` sees /proc and /sys;
+/// what it cannot read limits nothing.
 std::optional<std::uint64_t> memory_of_group(const ReadText& read);
 
-/// Bytes: of the machine, or of the control group if that is less.
+/// Returns the machine's memory in bytes, or the control group's limit if that is less.
 std::uint64_t memory_of_machine();
-/// Of `--memory`.
+/// Returns the default of `--memory`.
 std::uint64_t memory_default();
-/// Of `--lanes`.
+/// Returns the default of `--lanes`.
 unsigned lanes_default();
 
 }  // namespace weir::app

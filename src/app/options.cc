@@ -165,6 +165,7 @@ Result<void> read_sizes(const cli::Settings& settings, BrokerOptions& options) {
   options.segment_bytes_target = settings.size("segment-bytes");
   if (options.segment_bytes_target < kSegmentMin || options.segment_bytes_target > kSegmentMax)
     return wrong(settings.one("segment-bytes"), "is outside 64KiB to 1GiB");
+  if (settings.has("disk-reserve")) options.disk_reserve_bytes = settings.size("disk-reserve");
   if (settings.has("inline-bytes")) {
     options.inline_bytes_max = settings.size("inline-bytes");
     if (*options.inline_bytes_max > kInlineMax)
@@ -185,6 +186,7 @@ Result<void> read_times(const cli::Settings& settings, BrokerOptions& options) {
   if (!drain)
     return wrong(settings.one("drain-timeout"), "would never end; give a time, as in 30s");
   options.drain_timeout = *drain;
+  options.start_timeout = settings.duration("start-timeout");
   return {};
 }
 

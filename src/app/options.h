@@ -22,20 +22,20 @@ class Settings;
 namespace weir::app {
 
 enum class Protocol : std::uint8_t { plaintext, ssl, sasl_plaintext, sasl_ssl };
-/// As on a listener URL: "plaintext".
+/// Spells the protocol as a listener's URL does: "plaintext".
 std::string_view to_string(Protocol protocol);
 
 struct ListenOption {
-  /// Unique; the protocol in capitals when the option gave none.
+  /// The name is unique. It defaults to the protocol in capitals.
   std::string name;
   Protocol protocol = Protocol::plaintext;
-  /// Port 0 = any.
+  /// Port 0 means any free port.
   rt::Endpoint at;
 };
 
 /// What clients are told to connect to, instead of the bound address.
 struct AdvertiseOption {
-  /// Of one of the listeners.
+  /// Names the listener that this address stands for.
   std::string listener;
   rt::Endpoint at;
 };
@@ -46,38 +46,42 @@ enum class Identity : std::uint8_t { own, shared };
 struct KafkaOption {
   std::string name;
   std::string value;
-  /// For messages: "--set", "weir.properties line 3".
+  /// Tells in messages where the option came from: "--set", "weir.properties line 3".
   std::string source;
 };
 
 struct BrokerOptions {
   std::string store_url;
-  /// Empty = the log lives in the store.
+  /// Without a URL of its own, the log lives in the store.
   std::optional<std::string> log_url;
   std::vector<ListenOption> listen;
   std::vector<AdvertiseOption> advertise;
-  /// Empty = no admin HTTP.
+  /// Without an address, no admin pages are served.
   std::optional<rt::Endpoint> admin;
-  /// Empty = that of the store, or a random one at genesis.
+  /// The cluster id defaults to that of the store, or to a random one for a new cluster.
   std::optional<std::string> cluster_id;
   std::optional<NodeId> node_id;
   std::optional<std::string> zone;
   Identity identity = Identity::own;
-  /// Empty = one per core.
+  /// The default is one lane per core.
   std::optional<unsigned> lanes;
-  /// Empty = a quarter of the RAM, at most 4 GiB.
+  /// The memory defaults to a quarter of the RAM, at most 4 GiB.
   std::optional<std::uint64_t> memory_bytes;
-  /// Empty = by the store.
+  /// The default flush intervals depend on the store.
   std::optional<Duration> flush_interval_min;
   std::optional<Duration> flush_interval_max;
   std::uint64_t segment_bytes_target = 0;
-  /// Empty = by the log back end.
+  /// The default size of inline flushes depends on where the log is kept.
   std::optional<std::uint64_t> inline_bytes_max;
-  /// Writes a second that the cluster aims at under little load; empty = by the store.
+  /// The cluster aims at so many writes a second under little load. The store sets the default.
   std::optional<std::uint32_t> request_budget;
   /// How long the remover of log entries waits. Empty = strict mode, which trusts no clock.
   std::optional<Duration> log_grace;
   Duration drain_timeout{};
+  /// How long a start waits for a store that is away. Empty = for ever.
+  std::optional<Duration> start_timeout;
+  /// The default reserve depends on the size of the disk.
+  std::optional<std::uint64_t> disk_reserve_bytes;
   /// Kafka broker options, weakest source first: the last of a name counts. Names and values are
   /// checked by the broker.
   std::vector<KafkaOption> kafka;
@@ -86,17 +90,17 @@ struct BrokerOptions {
   const AdvertiseOption* advertised(const ListenOption& listener) const;
 };
 
-/// From settings of `broker_command()`. Errors: invalid_argument, with source and remedy.
+/// Parses the settings of `broker_command()`. Errors: invalid_argument, with source and remedy.
 Result<BrokerOptions> broker_options(const cli::Settings& settings);
 
-/// "debug", "info", "warn", "error"; anything else is a bug.
+/// Parses "debug", "info", "warn" or "error"; anything else is a bug.
 LogLevel log_level_of(std::string_view text);
 
-/// The line that scripts wait for: `weir ready listen=plaintext://127.0.0.1:9092 admin=http://…`.
 struct ReadyListener {
   Protocol protocol = Protocol::plaintext;
   rt::Endpoint at;
 };
+/// The line that scripts wait for: `weir ready listen=plaintext://127.0.0.1:9092 admin=http://…`.
 std::string ready_line(const std::vector<ReadyListener>& listeners,
                        const std::optional<rt::Endpoint>& admin);
 

@@ -44,7 +44,7 @@ class OptionsTest : public testing::Test {
   ProcessInputs inputs_;
 };
 
-TEST_F(OptionsTest, DefaultsServeOneMachine) {
+TEST_F(OptionsTest, defaults_serve_one_machine) {
   BrokerOptions broker = options().value();
   EXPECT_EQ(broker.store_url, "file:///home/anna/.local/share/weir-data");
   EXPECT_FALSE(broker.log_url);
@@ -59,14 +59,14 @@ TEST_F(OptionsTest, DefaultsServeOneMachine) {
   EXPECT_FALSE(broker.node_id || broker.lanes || broker.memory_bytes || broker.inline_bytes_max);
 }
 
-TEST_F(OptionsTest, TheDefaultStoreFollowsTheDataDirectory) {
+TEST_F(OptionsTest, the_default_store_follows_the_data_directory) {
   inputs_.environment["XDG_DATA_HOME"] = "/data/50%";
   EXPECT_EQ(options()->store_url, "file:///data/50%25/weir-data");
   inputs_.environment.clear();
   EXPECT_NE(error().find("--store URL"), std::string::npos);
 }
 
-TEST_F(OptionsTest, EveryOptionIsUnderstood) {
+TEST_F(OptionsTest, every_option_is_understood) {
   inputs_.environment["BUCKET"] = "b";
   BrokerOptions broker = options({"--store",
                                   "s3://${BUCKET}/x",
@@ -133,7 +133,7 @@ TEST_F(OptionsTest, EveryOptionIsUnderstood) {
   EXPECT_EQ(broker.log_level, LogLevel::warn);
 }
 
-TEST_F(OptionsTest, FlagsBeatTheEnvironmentBeatsDotenvBeatsTheFile) {
+TEST_F(OptionsTest, flags_beat_the_environment_beats_dotenv_beats_the_file) {
   write_file("weir.properties",
              "# a comment\nzone = file\nnode-id=1\nlanes=1\nmemory=64MiB\n"
              "num.partitions=3\nlisten=A=:1,B=:2\n");
@@ -152,7 +152,7 @@ TEST_F(OptionsTest, FlagsBeatTheEnvironmentBeatsDotenvBeatsTheFile) {
   EXPECT_EQ(broker.kafka[1].value, "9");
 }
 
-TEST_F(OptionsTest, PrintConfigShowsValuesAndSources) {
+TEST_F(OptionsTest, print_config_shows_values_and_sources) {
   write_file("c", "zone=z\nssl.key.password=a;b,c\n");
   std::string text = cli::describe_settings(settings({"--config-file", "c"}).value());
   for (const char* part :
@@ -162,7 +162,7 @@ TEST_F(OptionsTest, PrintConfigShowsValuesAndSources) {
     EXPECT_NE(text.find(part), std::string::npos) << text;
 }
 
-TEST_F(OptionsTest, ErrorsSayWhatWhereAndWhatToDo) {
+TEST_F(OptionsTest, errors_say_what_where_and_what_to_do) {
   write_file("bad", "zone=z\nstroe=x\n");
   write_file("worse", "zone\n");
   struct Case {
@@ -203,12 +203,22 @@ TEST_F(OptionsTest, ErrorsSayWhatWhereAndWhatToDo) {
   }
 }
 
-TEST_F(OptionsTest, ABrokenDotenvLineOfOursIsAnError) {
+TEST_F(OptionsTest, a_path_names_a_directory_store) {
+  EXPECT_EQ(options({"--store", "/srv/50%?"}).value().store_url, "file:///srv/50%25%3F");
+  const std::string here = "file://" + std::filesystem::canonical(inputs_.directory).string();
+  EXPECT_EQ(options({"--store", "./data"}).value().store_url, here + "/data");
+  inputs_.environment["WEIR_LOG"] = "${HOME}/log";
+  EXPECT_EQ(options().value().log_url, "file:///home/anna/log");
+  EXPECT_NE(error({"--store", "bucket/prefix"}).find("./"), std::string::npos)
+      << "a forgotten s3:// must not become a local directory";
+}
+
+TEST_F(OptionsTest, a_broken_dotenv_line_of_ours_is_an_error) {
   write_file(".env", "\nWEIR_ZONE z\n");
   EXPECT_NE(error().find(".env line 2"), std::string::npos);
 }
 
-TEST(ReadyLine, NamesEveryListenerAndAdmin) {
+TEST(ReadyLine, names_every_listener_and_admin) {
   EXPECT_EQ(ready_line({{Protocol::plaintext, {"127.0.0.1", 9092}}, {Protocol::ssl, {"::1", 1}}},
                        rt::Endpoint{"127.0.0.1", 9093}),
             "weir ready listen=plaintext://127.0.0.1:9092 listen=ssl://[::1]:1 "
@@ -216,7 +226,7 @@ TEST(ReadyLine, NamesEveryListenerAndAdmin) {
   EXPECT_EQ(ready_line({}, std::nullopt), "weir ready");
 }
 
-TEST_F(OptionsTest, AMistakeInTheFileSaysOnceWhereHelpIs) {
+TEST_F(OptionsTest, a_mistake_in_the_file_says_once_where_help_is) {
   write_file("w.properties", "lisen=:9092\n");
   Invocation invocation = Program().parse({"broker", "--config-file", "w.properties"}, inputs_);
   EXPECT_EQ(invocation.status, cli::ExitStatus::usage);
@@ -225,7 +235,7 @@ TEST_F(OptionsTest, AMistakeInTheFileSaysOnceWhereHelpIs) {
   EXPECT_EQ(text.find("--help`"), text.rfind("--help`")) << text;
 }
 
-TEST_F(OptionsTest, AMistakeInDotenvIsNamed) {
+TEST_F(OptionsTest, a_mistake_in_dotenv_is_named) {
   write_file(".env", "WEIR_LISTN=:1\nPATH_OF_OTHERS=x\n");
   EXPECT_NE(Program().parse({"topic", "list"}, inputs_).warning.find("WEIR_LISTN in .env"),
             std::string::npos);

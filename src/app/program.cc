@@ -4,6 +4,7 @@
 
 #include "app/broker_command.h"
 #include "app/machine.h"
+#include "app/terminal.h"
 #include "base/units.h"
 #include "base/version.h"
 #include "cli/cost_command.h"
@@ -21,6 +22,19 @@ constexpr cli::CommandSpec kCompletion = {
     .examples =
         "source <(weir completion bash)\n"
         "weir completion fish > ~/.config/fish/completions/weir.fish"};
+
+constexpr cli::CommandSpec kManual = {.path = "manual",
+                                      .summary = "Print the manual page, for man.",
+                                      .examples =
+                                          "weir manual | man -l -\n"
+                                          "weir manual > ~/.local/share/man/man1/weir.1"};
+
+std::size_t columns_of(const ProcessInputs& inputs) {
+  if (auto given = inputs.environment.find("COLUMNS"); given != inputs.environment.end())
+    if (const std::int64_t columns = parse_integer(given->second).value_or(0); columns > 0)
+      return static_cast<std::size_t>(columns);
+  return terminal_columns().value_or(cli::kHelpColumnsDefault);
+}
 
 Invocation say(std::string text) { return {.text = std::move(text)}; }
 
@@ -58,25 +72,27 @@ Program::Program()
   for (const cli::BucketCommand& command : bucket_commands_) specs_.push_back(&command.spec);
   specs_.push_back(&cli::cost_command());
   specs_.push_back(&kCompletion);
+  specs_.push_back(&kManual);
 }
 
 Invocation Program::parse(const std::vector<std::string>& words,
                           const ProcessInputs& inputs) const {
+  const std::size_t columns = columns_of(inputs);
   if (!words.empty()) {
     const std::string& first = words.front();
     if (first == "--version" && words.size() > 1)
       return refuse("", {ErrorCode::invalid_argument,
                          "'" + words[1] + "' is one word too many after --version"});
     if (first == "--version") return say("weir " + std::string(version()) + "\n");
-    if (first == "--help" || first == "-h") return say(cli::program_help(specs_));
-    if (first == "help") return help({words.begin() + 1, words.end()});
+    if (first == "--help" || first == "-h") return say(cli::program_help(specs_, columns));
+    if (first == "help") return help({words.begin() + 1, words.end()}, columns);
   }
   cli::FoundCommand found = cli::find_command(specs_, words);
   if (found.command)
     return parse_command(*found.command, std::span(words).subspan(found.words), inputs);
   if (words.empty() || words.front().starts_with('-'))
     return parse_command(broker_command(), words, inputs);
-  return unknown_command(words);
+  return unknown_command(words, columns);
 }
 
 std::vector<const cli::CommandSpec*> Program::below(std::string_view first) const {
@@ -86,20 +102,23 @@ std::vector<const cli::CommandSpec*> Program::below(std::string_view first) cons
   return found;
 }
 
-Invocation Program::help(const std::vector<std::string>& words) const {
-  if (words.empty()) return say(cli::program_help(specs_));
+Invocation Program::help(const std::vector<std::string>& words, std::size_t columns) const {
+  if (words.empty()) return say(cli::program_help(specs_, columns));
   cli::FoundCommand found = cli::find_command(specs_, words);
-  if (found.command && found.words == words.size()) return say(cli::command_help(*found.command));
+  if (found.command && found.words == words.size())
+    return say(cli::command_help(*found.command, columns));
   std::vector<const cli::CommandSpec*> group = below(words.front());
-  if (words.size() == 1 && !group.empty()) return say(cli::group_help(words.front(), group));
-  return unknown_command(words);
+  if (words.size() == 1 && !group.empty())
+    return say(cli::group_help(words.front(), group, columns));
+  return unknown_command(words, columns);
 }
 
-Invocation Program::unknown_command(const std::vector<std::string>& words) const {
+Invocation Program::unknown_command(const std::vector<std::string>& words,
+                                    std::size_t columns) const {
   const std::string& first = words.front();
   std::vector<const cli::CommandSpec*> group = below(first);
   bool asks_help = words.size() > 1 && (words[1] == "--help" || words[1] == "-h");
-  if (!group.empty() && asks_help) return say(cli::group_help(first, group));
+  if (!group.empty() && asks_help) return say(cli::group_help(first, group, columns));
   std::string message, meant;
   std::vector<std::string_view> candidates;
   if (!group.empty()) {
@@ -146,7 +165,8 @@ Invocation Program::parse_command(const cli::CommandSpec& spec, std::span<const 
                                   const ProcessInputs& inputs) const {
   Result<cli::Arguments> arguments = cli::parse_arguments(spec, words);
   if (!arguments) return refuse(spec.path, arguments.error());
-  if (arguments->help) return say(cli::command_help(spec));
+  if (arguments->help) return say(cli::command_help(spec, columns_of(inputs)));
+  if (&spec == &kManual) return say(cli::manual_page(specs_));
   if (&spec == &kCompletion) return complete(spec, arguments->positionals);
   Result<cli::Settings> settings = load_settings(spec, *arguments, inputs);
   if (!settings) return refuse(spec.path, settings.error());

@@ -25,9 +25,9 @@ struct Invocation {
   };
   Kind kind = Kind::print;
   cli::ExitStatus status = cli::ExitStatus::success;
-  /// For standard output, or standard error when the status is not success.
+  /// The text goes to standard output, or to standard error when the status is not success.
   std::string text;
-  /// For standard error, whatever is done; empty or whole lines.
+  /// These whole lines go to standard error, whatever else is done.
   std::string warning;
   const cli::Command* command = nullptr;
   const cli::BucketCommand* bucket_command = nullptr;
@@ -42,25 +42,25 @@ class Program {
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;
 
-  /// Total: whatever the words are, there is something to do or to say.
+  /// Never fails: whatever the words are, there is something to do or to say.
   Invocation parse(const std::vector<std::string>& words, const ProcessInputs& inputs) const;
 
  private:
   Invocation parse_command(const cli::CommandSpec& spec, std::span<const std::string> words,
                            const ProcessInputs& inputs) const;
   Invocation complete(const cli::CommandSpec& spec, const std::vector<std::string>& names) const;
-  Invocation unknown_command(const std::vector<std::string>& words) const;
-  /// `weir help`, `weir help topic create`.
-  Invocation help(const std::vector<std::string>& words) const;
+  Invocation unknown_command(const std::vector<std::string>& words, std::size_t columns) const;
+  /// Answers `weir help` and, for example, `weir help topic create`.
+  Invocation help(const std::vector<std::string>& words, std::size_t columns) const;
   /// The commands whose first word is this.
   std::vector<const cli::CommandSpec*> below(std::string_view first) const;
-  /// About variables that look like ours and are none: most often spelling mistakes.
+  /// Warns of unknown variables that look like ours; most are spelling mistakes.
   std::string warn_of_variables(const ProcessInputs& inputs) const;
 
   std::vector<cli::Command> commands_;
   std::vector<cli::BucketCommand> bucket_commands_;
   std::vector<cli::PerfCommand> perf_commands_;
-  /// All, the broker first, for help and completion.
+  /// Lists all commands, the broker first, for help and completion.
   std::vector<const cli::CommandSpec*> specs_;
 };
 

@@ -10,6 +10,7 @@ class ProgramTest : public testing::Test {
   ProgramTest() {
     inputs_.directory = "/nonexistent";
     inputs_.environment["HOME"] = "/home/anna";
+    inputs_.environment["COLUMNS"] = "100";
   }
   Invocation parse(const std::vector<std::string>& words) { return program_.parse(words, inputs_); }
   void expect_print(const std::vector<std::string>& words, int status, const char* part) {
@@ -22,14 +23,14 @@ class ProgramTest : public testing::Test {
   ProcessInputs inputs_;
 };
 
-TEST_F(ProgramTest, TheBrokerIsTheDefaultCommand) {
+TEST_F(ProgramTest, the_broker_is_the_default_command) {
   for (const std::vector<std::string>& words :
        {std::vector<std::string>{}, {"broker"}, {"--zone", "z"}, {"broker", "--zone", "z"}})
     EXPECT_EQ(parse(words).kind, Invocation::Kind::broker);
   EXPECT_EQ(parse({"--zone", "z"}).settings->text("zone"), "z");
 }
 
-TEST_F(ProgramTest, FindsCommandsWithTheirNames) {
+TEST_F(ProgramTest, finds_commands_with_their_names) {
   Invocation invocation = parse({"topic", "create", "a", "b"});
   ASSERT_EQ(invocation.kind, Invocation::Kind::cluster);
   EXPECT_EQ(invocation.command->spec.path, "topic create");
@@ -37,7 +38,7 @@ TEST_F(ProgramTest, FindsCommandsWithTheirNames) {
   EXPECT_EQ(invocation.settings->text("bootstrap"), "localhost:9092");
 }
 
-TEST_F(ProgramTest, FindsCommandsThatNeedNoBroker) {
+TEST_F(ProgramTest, finds_commands_that_need_no_broker) {
   Invocation invocation = parse({"inspect", "segment", "data/x", "--store", "file:///srv/w"});
   ASSERT_EQ(invocation.kind, Invocation::Kind::bucket);
   EXPECT_EQ(invocation.bucket_command->spec.path, "inspect segment");
@@ -48,7 +49,7 @@ TEST_F(ProgramTest, FindsCommandsThatNeedNoBroker) {
   expect_print({"inspect"}, 2, "'inspect' needs one of snapshot, log, segment, object");
 }
 
-TEST_F(ProgramTest, BootstrapAndOutputComeFromTheEnvironmentToo) {
+TEST_F(ProgramTest, bootstrap_and_output_come_from_the_environment_too) {
   inputs_.environment["WEIR_BOOTSTRAP"] = "far:1";
   inputs_.environment["WEIR_OUTPUT"] = "json";
   Invocation invocation = parse({"topic", "list"});
@@ -56,7 +57,7 @@ TEST_F(ProgramTest, BootstrapAndOutputComeFromTheEnvironmentToo) {
   EXPECT_EQ(invocation.settings->text("output"), "json");
 }
 
-TEST_F(ProgramTest, HelpAndVersionAreForPeople) {
+TEST_F(ProgramTest, help_and_version_are_for_people) {
   expect_print({"--version"}, 0, "weir 0.");
   expect_print({"--help"}, 0, "topic create");
   expect_print({"help"}, 0, "commands:");
@@ -72,7 +73,7 @@ TEST_F(ProgramTest, HelpAndVersionAreForPeople) {
   expect_print({"--print-config"}, 0, "iB  # a quarter of the RAM, at most 4GiB\n");
 }
 
-TEST_F(ProgramTest, EveryCommandHasHelpWithExamples) {
+TEST_F(ProgramTest, every_command_has_help_with_examples) {
   for (const cli::Command& command : cli::cluster_commands()) {
     std::vector<std::string> words;
     std::string path(command.spec.path);
@@ -100,7 +101,7 @@ TEST_F(ProgramTest, EveryCommandHasHelpWithExamples) {
   expect_print({"broker", "--help"}, 0, "\nexamples:\n");
 }
 
-TEST_F(ProgramTest, MistakesAreExplainedWithStatusTwo) {
+TEST_F(ProgramTest, mistakes_are_explained_with_status_two) {
   expect_print({"topci"}, 2, "did you mean topic?");
   expect_print({"topic"}, 2, "'topic' needs one of create, list, describe, alter, delete");
   expect_print({"topic", "creat", "x"}, 2, "did you mean topic create?");
@@ -113,7 +114,7 @@ TEST_F(ProgramTest, MistakesAreExplainedWithStatusTwo) {
   expect_print({"--zoen", "z"}, 2, "weir broker: there is no option --zoen; did you mean --zone?");
 }
 
-TEST_F(ProgramTest, VariablesThatAreNoneOfOursAreNamed) {
+TEST_F(ProgramTest, variables_that_are_none_of_ours_are_named) {
   inputs_.environment["WEIR_LISTN"] = "x:1";
   inputs_.environment["WEIR_BOOTSTRAP"] = "far:1";
   inputs_.environment["WEIR_SERVICE_HOST"] = "10.0.0.1";
@@ -129,7 +130,7 @@ TEST_F(ProgramTest, VariablesThatAreNoneOfOursAreNamed) {
   EXPECT_EQ(parse({}).warning, "");
 }
 
-TEST_F(ProgramTest, CompletionKnowsEveryCommand) {
+TEST_F(ProgramTest, completion_knows_every_command) {
   for (const char* shell : {"bash", "zsh", "fish"}) {
     expect_print({"completion", shell}, 0, "print-config");
     expect_print({"completion", shell}, 0, "if-not-exists");

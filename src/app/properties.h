@@ -1,4 +1,6 @@
 // The two kinds of text files that options come from.
+//
+// Tests: program_test.cc.
 #pragma once
 
 #include <string_view>

@@ -5,6 +5,8 @@
 //
 // Signing, checksums, TLS and parsing happen on a thread of their own, so they cost the broker's
 // loop nothing. `start` reaches the bucket and probes it; `stop` ends what is under way.
+//
+// Tests: end to end only, in tests/e2e.
 #pragma once
 
 #include <memory>
@@ -44,13 +46,13 @@ class RemoteStorage {
 
   objstore::ObjectStore& store();
   objstore::ObjectStore& of(objstore::RequestClass c);
-  /// Whether the store can be reached and, for who writes, keeps its promises (objstore/probe.h).
-  /// Who reads only writes nothing, and needs no right to. Errors are for people, by `deadline`.
+  /// Checks by `deadline` that the store can be reached and, with write access, that it keeps its
+  /// promises (objstore/probe.h). A read-only check writes nothing. Errors are worded for people.
   rt::Task<Result<void>> start(MonoTime deadline, Access access);
   /// Ends the requests that are under way, and refuses later ones: for a broker that must stop
   /// while its store does not answer. Before the end of `stop`.
   rt::Task<void> cut();
-  /// After the last request has been answered.
+  /// Ends the store's thread. Call it after the last request has been answered.
   rt::Task<void> stop();
 
  private:

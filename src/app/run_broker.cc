@@ -1,24 +1,23 @@
 #include "app/run_broker.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
-#include <atomic>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
 #include <vector>
 
 #include "admin/admin_server.h"
+#include "app/allocator_watch.h"
+#include "app/broker_setup.h"
+#include "app/disk_reserve.h"
 #include "app/engine_options.h"
+#include "app/file_limit.h"
 #include "app/machine.h"
+#include "app/ring_dump.h"
+#include "app/start_retry.h"
 #include "app/storage.h"
-#include "base/decision_ring.h"
 #include "base/metrics.h"
-#include "base/units.h"
 #include "broker/broker.h"
-#include "broker/config/config_def.h"
 #include "broker/config/effective_topic_configs.h"
 #include "broker/handlers/handlers.h"
 #include "broker/memory_budget.h"
@@ -38,83 +37,22 @@ namespace weir::app {
 
 namespace {
 
-/// For the ENSURE hook alone, which has nobody to ask: the ring that a dying broker prints.
-std::atomic<const DecisionRing*> ring_to_dump{nullptr};
-
-void dump_ring(const char*, const char*, int) {
-  if (const DecisionRing* ring = ring_to_dump.load()) ring->dump(STDERR_FILENO);
-}
-
-void set_ring_to_dump(const DecisionRing* ring) {
-  ring_to_dump.store(ring);
-  set_ensure_hook(ring ? dump_ring : nullptr);
-}
-
+/// One attempt to start the engine may take this long.
 constexpr Duration kStartMax = 60s;
 /// The exit status of a process that a signal ended, as a shell would give it.
 constexpr int kExitOfSignal = 128;
-/// For the first answer of a remote store; a mistake in its URL or keys is known by then.
-constexpr Duration kReachMax = 8s;
-/// For the last answers of a store that is well, when clients took all of --drain-timeout.
+/// One attempt to reach a remote store is short, so that a person soon hears what is wrong.
+constexpr Duration kReachMax = 1s;
+/// A healthy store gets this long for its last answers when clients took all of --drain-timeout.
 constexpr Duration kStoreGrace = 500ms;
+/// What a full disk has not taken by then it will not take later.
+constexpr Duration kFullDiskDrainMax = 2s;
+constexpr Duration kReadinessCheck = 5s;
+/// A connection takes about half of this outside of all pools.
+constexpr std::uint64_t kMemoryBytesPerConnection = 16u << 10;
 /// Threads for file calls, and for compression and decompression.
 constexpr std::size_t kWorkerThreads = 4;
 constexpr std::size_t kResolverThreads = 2;
-
-std::uint64_t memory_of(const BrokerOptions& options) {
-  return options.memory_bytes.value_or(memory_default());
-}
-
-/// A limit that is never reached is none.
-Result<void> check_memory(const BrokerOptions& options) {
-  const std::uint64_t wanted = memory_of(options), present = memory_of_machine();
-  if (wanted <= present) return {};
-  return fail(ErrorCode::invalid_argument,
-              "--memory " + format_size(wanted) + " is more than the " +
-                  format_size(present >> 20 << 20) +
-                  " that this machine or container has; give a quarter to a half of that");
-}
-
-broker::config::StaticValues kafka_values(const BrokerOptions& options) {
-  broker::config::StaticValues values;
-  for (const KafkaOption& option : options.kafka)
-    values.insert_or_assign(option.name, option.value);
-  return values;
-}
-
-/// A typing error must not become a broker that silently runs with defaults.
-Result<void> check_kafka_options(const BrokerOptions& options) {
-  for (const KafkaOption& option : options.kafka) {
-    const broker::config::ConfigDef* def =
-        broker::config::find_def(broker::config::broker_defs(), option.name);
-    if (!def)
-      return fail(ErrorCode::invalid_argument,
-                  option.source + ": there is no Kafka broker option \"" + option.name +
-                      "\"; check its spelling, or leave it out");
-    std::string problem = broker::config::value_problem(*def, option.value);
-    if (!problem.empty()) return fail(ErrorCode::invalid_argument, option.source + ": " + problem);
-  }
-  return {};
-}
-
-std::string host_name() {
-  std::array<char, 256> name{};
-  if (::gethostname(name.data(), name.size() - 1) != 0 || name[0] == 0) return "localhost";
-  return name.data();
-}
-
-/// What clients are told: the advertised address where there is one, with the bound port where it
-/// says 0. An address that means every interface is no address for a client, and one that all
-/// machines share ("localhost") would let the brokers of two machines displace each other.
-state::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption& listen,
-                                  const rt::Endpoint& bound) {
-  const AdvertiseOption* advertised = options.advertised(listen);
-  rt::Endpoint at = advertised ? advertised->at : rt::Endpoint{listen.at.host, bound.port};
-  if (at.port == 0) at.port = bound.port;
-  if (at.host.empty() || at.host == "*" || at.host == "0.0.0.0" || at.host == "::")
-    at.host = host_name();
-  return {listen.name, std::string(to_string(listen.protocol)), at.host, at.port};
-}
 
 /// Everything of one broker process, in the order of its life.
 class BrokerProcess {
@@ -131,6 +69,8 @@ class BrokerProcess {
         memory_(memory_of(inputs.options), loop),
         kafka_(kafka_values(inputs.options)),
         peers_(loop, network_),
+        retry_({loop, random_, logger}, options_.start_timeout),
+        watches_(loop),
         end_wanted_(loop) {}
 
   rt::Task<Result<int>> run();
@@ -138,6 +78,9 @@ class BrokerProcess {
  private:
   Result<void> bind();
   Result<void> start_admin();
+  std::string start_trouble() const;
+  Result<void> open_storage();
+  void note_space(const DiskReserve::Report& report);
   rt::Task<Result<void>> start();
   rt::Task<void> stop();
   rt::Task<void> stop_engine_and_storage(MonoTime deadline);
@@ -145,6 +88,7 @@ class BrokerProcess {
   rt::Task<void> drain_connections(MonoTime deadline, rt::Event& drained);
   rt::Task<void> watch_signals(rt::asio::SystemSignals& signals);
   rt::Task<void> watch_halt();
+  rt::Task<void> serve();
   void print_ready();
 
   rt::asio::AsioLoop& loop_;
@@ -173,6 +117,10 @@ class BrokerProcess {
   std::unique_ptr<broker::Broker> broker_;
   std::unique_ptr<broker::Server> server_;
   std::unique_ptr<admin::AdminServer> admin_;
+  std::optional<DiskReserve> reserve_;
+  StartRetry retry_;
+  AllocatorWatch allocator_{loop_, workers_};
+  rt::Scope watches_;
   /// Notified when a signal came, or the engine halted.
   rt::Event end_wanted_;
   int signal_ = 0;
@@ -198,7 +146,7 @@ Result<void> BrokerProcess::bind() {
   auto bound = broker::bind_listeners(network_, *lanes_.front(), listeners);
   if (!bound) return std::unexpected(bound.error());
   bound_ = std::move(*bound);
-  engine_options_ = engine_options(options_, version_, memory_.cache.bytes_max());
+  engine_options_ = engine_options(options_, version_);
   engine_options_.maintenance = maintenance_options(options_, kafka_, memory_of(options_));
   for (std::size_t i = 0; i < bound_.size(); ++i) {
     rt::Endpoint at = bound_[i].listener->local();
@@ -208,13 +156,15 @@ Result<void> BrokerProcess::bind() {
   return {};
 }
 
-/// Before the engine starts: a long replay can be watched.
+/// Before the store is touched: a port that is taken leaves nothing behind, and a long replay or a
+/// wait for the store can be watched.
 Result<void> BrokerProcess::start_admin() {
   if (!options_.admin) return {};
-  admin::AdminSources sources{metrics_,
-                              {&memory_.in.pool(), &memory_.flush, &memory_.cache,
-                               &memory_.out.pool(), &memory_.decode.pool()},
-                              {&engine_->decisions()}};
+  admin::AdminSources sources{
+      .metrics = metrics_,
+      .pools = {&memory_.in.pool(), &memory_.flush, &memory_.cache, &memory_.out.pool(),
+                &memory_.decode.pool(), &memory_.work.pool()},
+      .start_trouble = [this] { return start_trouble(); }};
   auto admin =
       admin::AdminServer::start(loop_, network_, *options_.admin, std::move(sources), logger_);
   if (!admin) return std::unexpected(admin.error());
@@ -222,26 +172,72 @@ Result<void> BrokerProcess::start_admin() {
   return {};
 }
 
+std::string BrokerProcess::start_trouble() const {
+  std::string of_commits = engine_ ? engine_->commit_trouble() : "";
+  return of_commits.empty() ? retry_.trouble() : of_commits;
+}
+
+Result<void> BrokerProcess::open_storage() {
+  auto storage = Storage::open({.loop = loop_,
+                                .workers = workers_,
+                                .files = files_,
+                                .random = random_,
+                                .metrics = metrics_,
+                                .logger = logger_,
+                                .environment = environment_,
+                                .disk_reserve_bytes = options_.disk_reserve_bytes},
+                               options_.store_url, options_.log_url);
+  if (!storage) return std::unexpected(storage.error());
+  storage_ = std::move(*storage);
+  reserve_.emplace(DiskReserve::Parts{loop_, workers_, metrics_, logger_}, storage_->disks());
+  server_options_.capacity =
+      std::min(memory_of(options_) / kMemoryBytesPerConnection,
+               descriptors_for_clients(
+                   {.lanes = lanes_.size(), .remote_stores = storage_->remote_stores()}));
+  return {};
+}
+
+void BrokerProcess::note_space(const DiskReserve::Report& report) {
+  // All brokers of a directory write to its disk, so each may count on its share only.
+  engine_->note_room(report.room_bytes /
+                     std::max<std::size_t>(1, engine_->catalog().brokers().size()));
+  engine_->maintenance().note_space(report.of_segments);
+}
+
 rt::Task<Result<void>> BrokerProcess::start() {
   WEIR_CO_TRY(bind());
-  auto storage = Storage::open({loop_, workers_, files_, random_, metrics_, logger_, environment_},
-                               options_.store_url, options_.log_url);
-  if (!storage) co_return std::unexpected(storage.error());
-  storage_ = std::move(*storage);
-  WEIR_CO_TRY(co_await storage_->start(loop_.now() + kReachMax));
+  WEIR_CO_TRY(start_admin());
+  WEIR_CO_TRY(open_storage());
+  WEIR_CO_TRY(co_await retry_.run(kReachMax, [this](MonoTime by) { return storage_->start(by); }));
   engine_ = std::make_unique<engine::ClusterEngine>(
       engine::ClusterEngine::Parts{
-          loop_, random_, storage_->store(), storage_->log(), memory_.cache, storage_->witness(),
-          logger_, metrics_, &topic_configs_, &storage_->store(objstore::RequestClass::cold_read),
-          &storage_->store(objstore::RequestClass::maintenance), &storage_->maintenance_log(),
-          &workers_, storage_->witness() ? nullptr : &peers_},
+          .loop = loop_,
+          .random = random_,
+          .store = storage_->store(),
+          .log = storage_->log(),
+          .cache_pool = memory_.cache,
+          .witness = storage_->witness(),
+          .logger = logger_,
+          .metrics = metrics_,
+          .topic_configs = &topic_configs_,
+          .cold_store = &storage_->store(objstore::RequestClass::cold_read),
+          .maintenance_store = &storage_->store(objstore::RequestClass::maintenance),
+          .maintenance_log = &storage_->maintenance_log(),
+          .workers = &workers_,
+          .peers = storage_->witness() ? nullptr : &peers_},
       engine_options_);
   set_ring_to_dump(&engine_->decisions());
-  WEIR_CO_TRY(start_admin());
-  WEIR_CO_TRY(co_await engine_->start(loop_.now() + kStartMax));
-  broker_ = std::make_unique<broker::Broker>(
-      broker::BrokerParts{*engine_, workers_, random_, memory_, metrics_, logger_, kafka_},
-      broker::handlers::handler_table());
+  if (admin_) admin_->add_ring(engine_->decisions());
+  watches_.spawn(reserve_->watch([this](const auto& report) { note_space(report); }));
+  WEIR_CO_TRY(co_await retry_.run(kStartMax, [this](MonoTime by) { return engine_->start(by); }));
+  broker_ = std::make_unique<broker::Broker>(broker::BrokerParts{.engine = *engine_,
+                                                                 .workers = workers_,
+                                                                 .random = random_,
+                                                                 .memory = memory_,
+                                                                 .metrics = metrics_,
+                                                                 .log = logger_,
+                                                                 .given = kafka_},
+                                             broker::handlers::handler_table());
   server_ = std::make_unique<broker::Server>(*broker_, server_options_, lanes_, std::move(bound_));
   co_await rt::resume_on(*lanes_.front());
   server_->start();
@@ -253,13 +249,14 @@ rt::Task<Result<void>> BrokerProcess::start() {
 void BrokerProcess::print_ready() {
   serving_ = true;
   std::string addresses;
-  for (const state::BrokerEndpoint& endpoint : engine_options_.endpoints)
+  for (const api::BrokerEndpoint& endpoint : engine_options_.endpoints)
     addresses +=
         (addresses.empty() ? "" : ",") + endpoint.host + ":" + std::to_string(endpoint.port);
   logger_.info("serving", {{"version", version_},
                            {"store", storage_->store().describe()},
                            {"cluster_id", engine_->catalog().cluster_id()},
                            {"new_cluster", engine_->founded() ? "yes" : "no"},
+                           {"connections_max", server_options_.capacity},
                            {"advertise", addresses}});
   std::optional<rt::Endpoint> admin;
   if (admin_) admin = admin_->local();
@@ -280,10 +277,24 @@ rt::Task<void> BrokerProcess::watch_signals(rt::asio::SystemSignals& signals) {
   }
 }
 
-/// A broker that halted serves nothing any more: who started it is to hear of it.
+/// A halted broker serves nothing, so the process ends and its supervisor hears of it.
 rt::Task<void> BrokerProcess::watch_halt() {
   co_await engine_->halted();
   end_wanted_.notify_all();
+}
+
+/// Until a signal or a halt. A store that hangs causes no error that anybody would log, so changes
+/// of readiness are logged here.
+rt::Task<void> BrokerProcess::serve() {
+  bool was_ready = true;
+  while (signal_ == 0) {
+    if (!engine_->halt_reason().empty()) co_return;
+    const std::optional<std::string> not_ready = engine_->not_ready_reason();
+    if (was_ready && not_ready) logger_.warn("not_ready", {{"reason", *not_ready}});
+    if (!was_ready && !not_ready) logger_.info("ready_again");
+    was_ready = !not_ready;
+    co_await end_wanted_.wait_until(loop_.now() + kReadinessCheck);
+  }
 }
 
 rt::Task<void> BrokerProcess::drain_connections(MonoTime deadline, rt::Event& drained) {
@@ -316,6 +327,7 @@ rt::Task<void> BrokerProcess::stop_engine_and_storage(MonoTime deadline) {
 
 rt::Task<void> BrokerProcess::stop() {
   MonoTime deadline = loop_.now() + options_.drain_timeout;
+  if (reserve_ && reserve_->full()) deadline = std::min(deadline, loop_.now() + kFullDiskDrainMax);
   memory_.stop();
   peers_.stop();
   if (engine_) engine_->will_stop();
@@ -340,19 +352,21 @@ rt::Task<void> BrokerProcess::stop() {
 
 rt::Task<Result<int>> BrokerProcess::run() {
   rt::asio::SystemSignals signals(loop_);
-  rt::Scope watches(loop_);
-  watches.spawn(watch_signals(signals));
+  watches_.spawn(watch_signals(signals));
+  watches_.spawn(allocator_.run(memory_.bytes()));
   Result<void> ended = co_await start();
   if (ended) {
     print_ready();
-    watches.spawn(watch_halt());
-    while (signal_ == 0 && engine_->status().halted.empty()) co_await end_wanted_.wait();
+    watches_.spawn(watch_halt());
+    co_await serve();
     if (signal_ == 0)
-      ended = fail(ErrorCode::unavailable, "the broker halted: " + engine_->status().halted);
+      ended = fail(ErrorCode::unavailable, "the broker halted: " + engine_->halt_reason());
   }
   co_await stop();
   signals.stop();
-  co_await watches.join();
+  allocator_.stop();
+  if (reserve_) reserve_->stop();
+  co_await watches_.join();
   // Buffers in the cache are counted by pools that live longer than the engine.
   server_.reset();
   broker_.reset();
@@ -367,8 +381,7 @@ rt::Task<Result<int>> BrokerProcess::run() {
 }  // namespace
 
 Result<int> run_broker(rt::asio::AsioLoop& loop, const BrokerInputs& inputs, Logger& logger) {
-  WEIR_TRY(check_kafka_options(inputs.options));
-  WEIR_TRY(check_memory(inputs.options));
+  WEIR_TRY(check_setup(inputs.options, logger));
   BrokerProcess process(loop, inputs, logger);
   return rt::asio::block_on(loop, process.run());
 }

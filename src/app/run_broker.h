@@ -1,5 +1,7 @@
 // run_broker: builds one broker out of its options, serves until it is asked to stop, and takes it
 // down again.
+//
+// Tests: end to end only, in tests/e2e.
 #pragma once
 
 #include <string>
@@ -12,15 +14,16 @@
 
 namespace weir::app {
 
-/// Serves until SIGTERM or SIGINT, drains, and gives the exit status. Prints the ready line on
-/// standard output when the listeners accept. Errors are what prevented the start; the caller
-/// prints them. `loop` belongs to the calling thread; it and all else outlive the call.
 struct BrokerInputs {
   const BrokerOptions& options;
   const std::string& version;
-  /// Of the process: who we are to a store is often told there.
+  /// The environment of the process often holds the credentials for a store.
   const cli::Environment& environment;
 };
+
+/// Serves until SIGTERM or SIGINT, drains, and gives the exit status. Prints the ready line on
+/// standard output when the listeners accept. Errors are what prevented the start; the caller
+/// prints them. `loop` belongs to the calling thread; it and all else outlive the call.
 Result<int> run_broker(rt::asio::AsioLoop& loop, const BrokerInputs& inputs, Logger& logger);
 
 }  // namespace weir::app

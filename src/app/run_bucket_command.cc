@@ -12,7 +12,7 @@ namespace weir::app {
 namespace {
 
 constexpr std::size_t kFileThreads = 2;
-/// For a remote store to say that it may be used.
+/// A remote store has this long to show that it can be used.
 constexpr Duration kReachMax = 10s;
 
 cli::ExitStatus fail(Terminal& terminal, const cli::BucketCommand& command, const Error& error) {
@@ -45,9 +45,14 @@ cli::ExitStatus run_bucket_command(const cli::BucketCommand& command, const cli:
   std::optional<std::string> log_url;
   if (settings.has("log")) log_url = settings.text("log");
   Metrics metrics;
-  auto storage =
-      Storage::open_existing({loop, workers, files, random, metrics, logger, inputs.environment},
-                             settings.text("store"), log_url);
+  auto storage = Storage::open_existing({.loop = loop,
+                                         .workers = workers,
+                                         .files = files,
+                                         .random = random,
+                                         .metrics = metrics,
+                                         .logger = logger,
+                                         .environment = inputs.environment},
+                                        settings.text("store"), log_url);
   if (!storage) return fail(terminal, command, storage.error());
   cli::BucketSession session{.settings = settings,
                              .names = inputs.names,

@@ -1,4 +1,6 @@
 // run_command: a command that talks to a cluster, in the real world.
+//
+// Tests: end to end only, in tests/e2e.
 #pragma once
 
 #include "cli/perf_commands.h"

@@ -1,4 +1,6 @@
 // Runs `weir cost` in this process.
+//
+// Tests: end to end only, in tests/e2e.
 #pragma once
 
 #include "cli/console.h"

@@ -9,7 +9,7 @@
 namespace weir::app {
 namespace {
 
-TEST(StandardDescriptors, AreDevNullWhereTheyWereClosed) {
+TEST(StandardDescriptors, are_dev_null_where_they_were_closed) {
   std::array<int, 2> pipe{};
   ASSERT_EQ(::pipe(pipe.data()), 0);
   const int closed = ::dup(pipe[0]);

@@ -19,7 +19,7 @@ namespace weir::app {
 
 class StderrLogger final : public Logger {
  public:
-  /// Same event this often within a minute, at level `warn`; same line, at level `error`.
+  /// A warning with the same event, or an error with the same line, is printed this often a minute.
   static constexpr std::uint32_t kRepeatsMax = 10;
   static constexpr std::size_t kEventsMax = 64;
 
@@ -32,7 +32,7 @@ class StderrLogger final : public Logger {
 
  private:
   struct Repeats {
-    /// Of a warning the event, of an error the whole line.
+    /// Holds the event of a warning, or the whole line of an error.
     std::string what;
     std::int64_t minute = 0;
     std::uint32_t printed = 0;
@@ -45,7 +45,7 @@ class StderrLogger final : public Logger {
   LogLevel least_;
   int fd_;
   std::mutex mutex_;
-  /// Of what was said last; the one that is longest silent makes room.
+  /// Counts the most recent messages; the one that has been silent longest makes room.
   std::array<Repeats, kEventsMax> repeats_;
 };
 

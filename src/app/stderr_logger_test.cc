@@ -30,14 +30,14 @@ class StderrLoggerTest : public testing::Test {
   int ends_[2] = {-1, -1};
 };
 
-TEST_F(StderrLoggerTest, WritesOneLinePerEvent) {
+TEST_F(StderrLoggerTest, writes_one_line_per_event) {
   StderrLogger log(clock_, LogLevel::info, ends_[1]);
   log.info("broker_ready", {{"node", 1}, {"note", "two words\n"}});
   log.debug("never_seen");
   EXPECT_EQ(text(), "2026-01-31T12:34:56.789Z info broker_ready node=1 note=\"two words\\x0a\"\n");
 }
 
-TEST_F(StderrLoggerTest, CountsRepeatsOfWarningsByEventAndOfErrorsByLine) {
+TEST_F(StderrLoggerTest, counts_repeats_of_warnings_by_event_and_of_errors_by_line) {
   StderrLogger log(clock_, LogLevel::debug, ends_[1]);
   for (int i = 0; i < 15; ++i) log.warn("store_away");
   log.warn("other");
@@ -54,7 +54,7 @@ TEST_F(StderrLoggerTest, CountsRepeatsOfWarningsByEventAndOfErrorsByLine) {
   EXPECT_TRUE(out.ends_with("warn store_away\n")) << out;
 }
 
-TEST(FormatWallTime, KnowsTimesBeforeTheEpoch) {
+TEST(FormatWallTime, knows_times_before_the_epoch) {
   EXPECT_EQ(format_wall_time(-1), "1969-12-31T23:59:59.999Z");
   EXPECT_EQ(format_wall_time(0), "1970-01-01T00:00:00.000Z");
 }

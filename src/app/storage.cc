@@ -1,5 +1,7 @@
 #include "app/storage.h"
 
+#include <algorithm>
+
 #include "cli/settings.h"
 #include "commitlog/file_log.h"
 #include "commitlog/file_log_reader.h"
@@ -89,24 +91,38 @@ Result<void> Storage::open_store(const objstore::StoreUrl& url) {
   tree_ = std::move(*tree);
   store_ = std::make_unique<objstore::FileStore>(parts_.loop, parts_.workers, *tree_);
   if (reads_only) return {};
-  if (objstore::is_network_file_system(tree_->kind()))
-    parts_.logger.warn(
-        "store_on_network_file_system",
-        {{"path", file->path},
-         {"kind", tree_->kind()},
-         {"advice",
-          "locks and syncs may not be reliable there; use a local disk or an object store"}});
-  if (!file->sync)
-    parts_.logger.warn("store_does_not_sync",
-                       {{"path", file->path},
-                        {"advice", "a power loss may lose what was acknowledged (sync=none)"}});
+  disks_.push_back({.directory = file->path,
+                    .reserve_bytes = parts_.disk_reserve_bytes,
+                    .holds_segments = true});
+  warn_if_unreliable(*file);
   return {};
+}
+
+void Storage::warn_if_unreliable(const objstore::FileUrl& url) {
+  const std::string kind = parts_.files.kind(url.path).value_or("unknown");
+  const auto warn = [&](std::string_view event, const char* advice) {
+    parts_.logger.warn(event, {{"path", url.path}, {"kind", kind}, {"advice", advice}});
+  };
+  if (objstore::is_network_file_system(kind))
+    warn("store_on_network_file_system",
+         "locks and syncs may not be reliable there; use a local disk or an object store");
+  if (kind == "tmpfs")
+    warn("store_is_temporary", "this directory is in memory and is lost at a reboot; use a disk");
+  if (kind == "overlay")
+    warn("store_is_temporary", "this directory is removed with its container; mount a volume");
+  if (!url.sync)
+    warn("store_does_not_sync", "a power loss may lose what was acknowledged (sync=none)");
 }
 
 Result<void> Storage::open_remote(const objstore::StoreUrl& url, std::string label,
                                   std::unique_ptr<RemoteStorage>& remote) {
-  auto opened = RemoteStorage::open({parts_.loop, parts_.workers, parts_.files, parts_.random,
-                                     parts_.metrics, parts_.logger, parts_.environment},
+  auto opened = RemoteStorage::open({.loop = parts_.loop,
+                                     .workers = parts_.workers,
+                                     .files = parts_.files,
+                                     .random = parts_.random,
+                                     .metrics = parts_.metrics,
+                                     .logger = parts_.logger,
+                                     .environment = parts_.environment},
                                     url, std::move(label));
   if (!opened) return std::unexpected(opened.error());
   remote = std::move(*opened);
@@ -155,12 +171,16 @@ Result<void> Storage::open_log(const objstore::StoreUrl& url, bool belongs_to_st
     return {};
   }
   options.sync = file->sync;
+  disks_.push_back({options.directory, parts_.disk_reserve_bytes});
+  options.segment_bytes_target =
+      std::min(options.segment_bytes_target, disks_.back().log_file_bytes_max());
   auto directory =
       commitlog::FileLogDirectory::open(parts_.files, options, parts_.random, parts_.logger);
   if (!directory)
     return cannot_open(directory.error(), "opening the commit log at ", options.directory,
                        belongs_to_store ? "--store" : "--log");
   directory_ = std::move(*directory);
+  if (!belongs_to_store) warn_if_unreliable(*file);
   log_ = std::make_unique<commitlog::FileLog>(parts_.loop, parts_.workers, *directory_);
   witness_ = std::make_unique<engine::LockFileWitness>(parts_.loop, parts_.workers, parts_.files,
                                                        file->path + "/.brokers");

@@ -9,7 +9,9 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "app/disk_reserve.h"
 #include "app/remote_storage.h"
 #include "base/log.h"
 #include "base/metrics.h"
@@ -41,6 +43,8 @@ class Storage {
     Metrics& metrics;
     Logger& logger;
     const objstore::Variables& environment;
+    /// Records leave this much of a directory's disk free; disk_reserve.h has the default.
+    std::optional<std::uint64_t> disk_reserve_bytes = std::nullopt;
   };
   /// Blocks; makes no request to a remote store. Errors: invalid_argument (the URL), configuration
   /// (permissions, …), with what to do.
@@ -52,11 +56,12 @@ class Storage {
   static Result<std::unique_ptr<Storage>> open_existing(Parts parts, const std::string& store_url,
                                                         const std::optional<std::string>& log_url);
 
-  /// Whether remote stores can be reached and may be used. Before the first request.
+  /// Checks that remote stores can be reached and used. Call it before the first request, and again
+  /// if it fails.
   rt::Task<Result<void>> start(MonoTime deadline);
   /// Gives up the requests to remote stores that are under way (RemoteStorage::cut).
   rt::Task<void> cut();
-  /// After the last request has been answered.
+  /// Ends the threads of remote stores. Call it after the last request has been answered.
   rt::Task<void> stop();
 
   objstore::ObjectStore& store() { return remote_store_ ? remote_store_->store() : *store_; }
@@ -70,6 +75,9 @@ class Storage {
   commitlog::CommitLog& maintenance_log() { return maintenance_log_ ? *maintenance_log_ : *log_; }
   /// Null where the store can prove no death.
   engine::LockFileWitness* witness() { return witness_.get(); }
+  std::size_t remote_stores() const { return (remote_store_ ? 1u : 0u) + (remote_log_ ? 1u : 0u); }
+  /// Returns the disks of the directories that are written to.
+  const std::vector<Disk>& disks() const { return disks_; }
 
  private:
   explicit Storage(Parts parts) : parts_(parts) {}
@@ -77,6 +85,7 @@ class Storage {
   Result<void> open_remote(const objstore::StoreUrl& url, std::string label,
                            std::unique_ptr<RemoteStorage>& remote);
   Result<void> open_log(const objstore::StoreUrl& url, bool belongs_to_store);
+  void warn_if_unreliable(const objstore::FileUrl& url);
 
   Parts parts_;
   Access access_ = Access::read_write;
@@ -85,6 +94,7 @@ class Storage {
   /// Null where the store is not remote; then `store_` is set.
   std::unique_ptr<RemoteStorage> remote_store_;
   std::unique_ptr<objstore::ObjectStore> store_;
+  std::vector<Disk> disks_;
   /// Null where the log has no remote store of its own.
   std::unique_ptr<RemoteStorage> remote_log_;
   std::unique_ptr<commitlog::CommitLog> log_;

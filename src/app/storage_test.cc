@@ -11,7 +11,7 @@ std::string problem_of(std::string_view store, std::string_view log) {
   return checked ? "" : checked.error().message;
 }
 
-TEST(Storage, StoreAndLogOutliveTheBrokerTogetherOrNotAtAll) {
+TEST(Storage, store_and_log_outlive_the_broker_together_or_not_at_all) {
   for (const char* store : {"memory://", "null://"}) {
     EXPECT_EQ(problem_of(store, "memory://"), "") << store;
     EXPECT_NE(problem_of(store, "file:///srv/log").find("leave --log out"), std::string::npos);

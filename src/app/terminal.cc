@@ -1,6 +1,7 @@
 #include "app/terminal.h"
 
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -52,6 +53,10 @@ cli::ExitStatus Terminal::finish(cli::ExitStatus status) {
   return cli::ExitStatus::failed;
 }
 
+bool Terminal::is_interactive() const { return ::isatty(STDIN_FILENO) == 1; }
+
+bool Terminal::is_watched() const { return ::isatty(STDERR_FILENO) == 1; }
+
 void Terminal::err(std::string_view text) {
   // What was printed before stands before.
   (void)flush();
@@ -76,6 +81,12 @@ Result<std::size_t> Terminal::read_blocking(MutableBytes into) {
 rt::Task<Result<std::size_t>> Terminal::read_some(MutableBytes into) {
   co_return co_await rt::run_blocking(loop_, workers_,
                                       [this, into] { return read_blocking(into); });
+}
+
+std::optional<std::size_t> terminal_columns() {
+  winsize size{};
+  if (::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return std::nullopt;
+  return size.ws_col;
 }
 
 }  // namespace weir::app

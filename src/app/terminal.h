@@ -2,9 +2,12 @@
 //
 // Output gathers in a buffer. Input is read on a worker thread, because it blocks; `interrupt` ends
 // a read within a moment, so Ctrl-C works while a person is typing or a pipe is silent.
+//
+// Tests: end to end only, in tests/e2e.
 #pragma once
 
 #include <atomic>
+#include <optional>
 #include <string>
 
 #include "cli/console.h"
@@ -22,6 +25,8 @@ class Terminal final : public cli::Console {
   Result<void> flush() override;
   bool is_closed() const override { return closed_; }
   bool is_interrupted() const override { return interrupted_.load(); }
+  bool is_interactive() const override;
+  bool is_watched() const override;
   void err(std::string_view text) override;
   rt::Task<Result<std::size_t>> read_some(MutableBytes into) override;
 
@@ -40,5 +45,8 @@ class Terminal final : public cli::Console {
   bool closed_ = false;
   std::atomic<bool> interrupted_{false};
 };
+
+/// The width of the terminal that standard output is; nothing if it is none.
+std::optional<std::size_t> terminal_columns();
 
 }  // namespace weir::app

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "app/file_limit.h"
 #include "app/options.h"
 #include "app/program.h"
 #include "app/run_broker.h"
@@ -90,6 +91,7 @@ int main(int argc, char** argv) {
   // 1. Nothing that is opened later may become standard input, output or error.
   constexpr std::array kStandard = {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO};
   if (!weir::app::open_closed_descriptors(kStandard)) return 1;
+  weir::app::raise_file_limit();
 
   // 2. A reader that goes away is an error of that write, not the end of the process.
   std::signal(SIGPIPE, SIG_IGN);

@@ -1,5 +1,6 @@
 #include "base/bytes.h"
 
+#include <memory>
 #include <new>
 
 #include "base/memory_pool.h"
@@ -33,6 +34,7 @@ void Buffer::release() {
   if (!block_) return;
   if (block_->references.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
   if (MemoryPool* pool = block_->pool.load(std::memory_order_relaxed)) pool->release(block_->size);
+  std::unique_ptr<BytesChain> lent(block_->lent);
   block_->~Block();
   ::operator delete(block_);
 }
@@ -54,6 +56,24 @@ SharedBytes BytesChain::flatten() const {
     at += part.size();
   }
   return buffer;
+}
+
+Loan::Loan(BytesChain bytes) : holder_(Buffer::make(0)) {
+  holder_.block_->lent = std::make_unique<BytesChain>(std::move(bytes)).release();
+}
+
+BytesChain Loan::lend() const {
+  BytesChain out;
+  for (const SharedBytes& part : holder_.block_->lent->parts()) {
+    SharedBytes borrowed(holder_);
+    borrowed.view_ = part.view_;
+    out.append(std::move(borrowed));
+  }
+  return out;
+}
+
+bool Loan::returned() const {
+  return holder_.block_->references.load(std::memory_order_acquire) == 1;
 }
 
 std::string to_hex(Bytes bytes) {

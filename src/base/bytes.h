@@ -29,14 +29,15 @@ inline std::string_view as_text(Bytes bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
+class BytesChain;
 class MemoryPool;
 
-/// A reference-counted block of memory. Mutable through the one who made it, until it is shared.
+/// A reference-counted block of memory. Its creator may write to it until it is shared.
 class Buffer {
  public:
   Buffer() = default;
-  /// `size` bytes, not initialised. If `pool` is given, `size` bytes of it must already be
-  /// reserved; they are released when the block is freed. `pool` must outlive the block.
+  /// Allocates `size` bytes, not initialised. If `pool` is given, `size` bytes of it must already
+  /// be reserved; they are released when the block is freed. `pool` must outlive the block.
   static Buffer make(std::size_t size, MemoryPool* pool = nullptr);
   static Buffer copy_of(Bytes bytes);
 
@@ -51,7 +52,7 @@ class Buffer {
   std::size_t size() const { return block_ ? block_->size : 0; }
   bool empty() const { return size() == 0; }
   /// Counts this block against `pool` from now on instead of the pool that it came from, even above
-  /// the pool's limit (who moves memory then makes room). One thread moves a given block.
+  /// the pool's limit (the caller then makes room). One thread moves a given block.
   void move_to(MemoryPool& pool) const;
   /// Writing is allowed to the owner of a stage of the path only (reading a socket in, stamping
   /// offsets once).
@@ -60,10 +61,13 @@ class Buffer {
   }
 
  private:
+  friend class Loan;
   struct Block {
     std::atomic<std::uint32_t> references{1};
     std::size_t size = 0;
     std::atomic<MemoryPool*> pool{nullptr};
+    /// The block of a Loan has no bytes of its own; it owns this chain, which it keeps alive.
+    BytesChain* lent = nullptr;
   };
   explicit Buffer(Block* block) : block_(block) {}
   static std::byte* payload(Block* block) { return reinterpret_cast<std::byte*>(block + 1); }
@@ -87,10 +91,11 @@ class SharedBytes {
   std::size_t size() const { return view_.size(); }
   bool empty() const { return view_.empty(); }
   void move_to(MemoryPool& pool) const { buffer_.move_to(pool); }
-  /// For the one stage that stamps offsets into a batch header; see docs/life-of-a-record.md.
+  /// Gives write access for the one stage that stamps offsets into a batch header; see
+  /// docs/life-of-a-record.md.
   MutableBytes mutable_view() const { return view_; }
 
-  /// `length` bytes from `offset`; must lie inside.
+  /// Returns `length` bytes from `offset`; the range must lie inside this slice.
   SharedBytes slice(std::size_t offset, std::size_t length) const {
     ENSURE(offset <= view_.size());
     ENSURE(length <= view_.size() - offset);
@@ -100,12 +105,13 @@ class SharedBytes {
     return out;
   }
 
-  /// By content.
+  /// Compares by content.
   friend bool operator==(const SharedBytes& a, const SharedBytes& b) {
     return as_text(a.view()) == as_text(b.view());
   }
 
  private:
+  friend class Loan;
   Buffer buffer_;
   MutableBytes view_;
 };
@@ -129,10 +135,11 @@ class BytesChain {
   bool empty() const { return size_ == 0; }
   const std::vector<SharedBytes>& parts() const { return parts_; }
   std::vector<Bytes> views() const;
-  /// One contiguous piece; copies unless there is a single part. For small things and tests.
+  /// Returns one contiguous piece; copies unless there is a single part. For small things and
+  /// tests.
   SharedBytes flatten() const;
 
-  /// By content, however it is cut into parts. May copy: for tests and small things.
+  /// Compares by content, however it is cut into parts. May copy: for tests and small things.
   friend bool operator==(const BytesChain& a, const BytesChain& b) {
     return a.size_ == b.size_ && a.flatten() == b.flatten();
   }
@@ -140,6 +147,20 @@ class BytesChain {
  private:
   std::vector<SharedBytes> parts_;
   std::size_t size_ = 0;
+};
+
+/// Lends bytes to a reader that may outlast the call, such as an upload that lost a race, and says
+/// when they may be changed again. Borrowers may be on any thread, and may outlive the loan.
+class Loan {
+ public:
+  explicit Loan(BytesChain bytes = {});
+  /// Returns the same memory, not a copy.
+  BytesChain lend() const;
+  /// Whether everything that `lend` gave out is gone, copies and slices of it too.
+  bool returned() const;
+
+ private:
+  Buffer holder_;
 };
 
 /// Lower-case hexadecimal, for names and logs.

@@ -58,5 +58,25 @@ TEST(BytesChain, leaves_empty_parts_out_and_flattens_in_order) {
 
 TEST(Bytes, hexadecimal_is_lower_case) { EXPECT_EQ(to_hex(as_bytes("\x01\xab")), "01ab"); }
 
+TEST(LoanTest, is_returned_when_the_last_slice_of_what_was_lent_is_gone) {
+  SharedBytes mine = SharedBytes::copy_of(as_bytes("abcdef"));
+  Loan loan(mine);
+  EXPECT_TRUE(loan.returned());
+  SharedBytes slice = loan.lend().parts().front().slice(0, 2);
+  EXPECT_EQ(slice.view().data(), mine.view().data());
+  EXPECT_FALSE(loan.returned());
+  slice = {};
+  EXPECT_TRUE(loan.returned());
+}
+
+TEST(LoanTest, a_borrower_keeps_the_memory_alive_after_the_loan) {
+  MemoryPool pool("test", 100);
+  pool.reserve_above_limit(10);
+  BytesChain borrowed = Loan(SharedBytes(Buffer::make(10, &pool))).lend();
+  EXPECT_EQ(pool.used(), 10u);
+  borrowed = {};
+  EXPECT_EQ(pool.used(), 0u);
+}
+
 }  // namespace
 }  // namespace weir

@@ -49,7 +49,7 @@ struct Decision {
   MonoTime at;
   DecisionKind kind = DecisionKind::other;
   std::int64_t a = 0, b = 0, c = 0;
-  /// At most 16 bytes are kept; never text of a peer.
+  /// A short label, cut to 16 bytes; it never holds text from a peer.
   std::string label;
 };
 
@@ -65,13 +65,13 @@ class DecisionRing {
   struct Numbers {
     std::int64_t a = 0, b = 0, c = 0;
   };
-  /// From the ring's one writer only.
+  /// Records a decision. Only the ring's one writer may call this.
   void record(MonoTime at, DecisionKind kind, Numbers numbers, std::string_view label = {});
 
   const std::string& name() const { return name_; }
-  /// Decisions ever recorded.
+  /// The number of decisions ever recorded.
   std::uint64_t recorded() const { return recorded_.load(std::memory_order_acquire); }
-  /// The last ones, oldest first. From any thread.
+  /// Returns the latest decisions, oldest first. May be called from any thread.
   std::vector<Decision> last(std::size_t count_max = kDecisionsMax) const;
   /// Prints the ring to a file descriptor without allocating; for the ENSURE hook.
   void dump(int fd) const;

@@ -8,7 +8,7 @@
 namespace weir {
 namespace {
 
-TEST(DecisionRing, KeepsTheLastOnesOldestFirst) {
+TEST(DecisionRing, keeps_the_last_ones_oldest_first) {
   DecisionRing ring("state");
   for (std::int64_t i = 0; i < 5000; ++i)
     ring.record(MonoTime(Duration(i)), DecisionKind::fold, {.a = i, .b = -i, .c = 7}, "entry");
@@ -22,13 +22,13 @@ TEST(DecisionRing, KeepsTheLastOnesOldestFirst) {
   EXPECT_EQ(ring.last(3).front().a, 4997);
 }
 
-TEST(DecisionRing, CutsLongLabels) {
+TEST(DecisionRing, cuts_long_labels) {
   DecisionRing ring("state");
   ring.record(MonoTime(), DecisionKind::other, {}, "a label that is much too long");
   EXPECT_EQ(ring.last().front().label, "a label that is ");
 }
 
-TEST(DecisionRing, AReaderNeverSeesATornDecision) {
+TEST(DecisionRing, a_reader_never_sees_a_torn_decision) {
   DecisionRing ring("lane-0");
   std::atomic<bool> stop{false};
   std::thread writer([&] {
@@ -47,7 +47,7 @@ TEST(DecisionRing, AReaderNeverSeesATornDecision) {
   writer.join();
 }
 
-TEST(DecisionRing, DumpsReadableLines) {
+TEST(DecisionRing, dumps_readable_lines) {
   DecisionRing ring("state");
   ring.record(MonoTime(Duration(5)), DecisionKind::halt, {.a = 42}, "lost_log");
   int ends[2];

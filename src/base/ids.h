@@ -1,4 +1,4 @@
-// The ids of the design's vocabulary (docs: "Vocabulary"), one type each.
+// The ids of docs/design.md, "Vocabulary", with one type each.
 #pragma once
 
 #include <array>
@@ -23,7 +23,7 @@ struct Id128 {
   friend auto operator<=>(const Id128&, const Id128&) = default;
   bool is_nil() const { return *this == Id128{}; }
   Bytes view() const { return std::as_bytes(std::span(bytes)); }
-  /// 32 lower-case hexadecimal digits.
+  /// Returns 32 lower-case hexadecimal digits.
   std::string hex() const { return to_hex(view()); }
   static std::optional<Id128> from_hex(std::string_view text) {
     if (text.size() != 32) return std::nullopt;
@@ -36,7 +36,7 @@ struct Id128 {
     }
     return id;
   }
-  /// 16 bytes; shorter or longer input is a bug.
+  /// Makes an id from exactly 16 bytes; shorter or longer input is a bug.
   static Id128 from_bytes(Bytes view) {
     ENSURE(view.size() == 16);
     Id128 id;
@@ -50,7 +50,7 @@ struct Id128 {
   }
 };
 
-/// One broker process.
+/// Identifies one broker process.
 using Incarnation = Id128<struct IncarnationTag>;
 /// One attempt to write an entry: names one byte string.
 using Nonce = Id128<struct NonceTag>;

@@ -27,7 +27,7 @@ struct LogField {
   LogField(std::string_view k, T v) : key(k), value(std::to_string(v)) {}
 };
 
-/// Thread-safe.
+/// Receives log events. Implementations are thread-safe.
 class Logger {
  public:
   virtual ~Logger() = default;
@@ -48,7 +48,8 @@ class Logger {
   }
 };
 
-/// "event key=value key="two words""; what every Logger prints after its time stamp and level.
+/// Formats an event as `event key=value key="two words"`, which every Logger prints after its time
+/// stamp and level.
 std::string format_log_line(std::string_view event, std::initializer_list<LogField> fields);
 
 /// Drops everything.

@@ -3,6 +3,8 @@
 // A pool counts; it does not hold memory. Bytes are reserved before memory is allocated and
 // released when it is freed (`Buffer` does that itself). Thread-safe. Waiting for room is the
 // business of `rt::PoolGate`, which the pool tells of each release.
+//
+// Tests: bytes_test.cc.
 #pragma once
 
 #include <atomic>
@@ -22,7 +24,7 @@ class MemoryPool {
   /// Takes `bytes` if they fit. A request that alone exceeds the pool fits an empty pool, so that
   /// one maximal request can always be served.
   bool try_reserve(std::size_t bytes);
-  /// For memory that is already there and changes pools; the caller makes room afterwards.
+  /// Counts memory that already exists and is changing pools; the caller makes room afterwards.
   void reserve_above_limit(std::size_t bytes) { used_.fetch_add(bytes, std::memory_order_acq_rel); }
   void release(std::size_t bytes);
 
@@ -30,7 +32,7 @@ class MemoryPool {
   std::size_t used() const { return used_.load(std::memory_order_relaxed); }
   std::size_t bytes_max() const { return bytes_max_; }
 
-  /// Told after each release; may be called on any thread. Set before the pool is shared.
+  /// A listener is called after each release, on any thread. Set before the pool is shared.
   struct Listener {
     virtual ~Listener() = default;
     virtual void on_release() = 0;

@@ -68,7 +68,7 @@ void append_sample(std::string& out, std::string_view name, std::string_view suf
   out.append(" ").append(value).append("\n");
 }
 
-/// A labelled histogram that is not yet is not rendered: there are some forty lines to each.
+/// A labelled histogram is rendered only once it has a value, since each takes some forty lines.
 bool is_used(const Histogram& histogram) {
   for (std::size_t i = 0; i < Histogram::kBuckets; ++i)
     if (histogram.bucket(i) != 0) return true;

@@ -2,6 +2,8 @@
 //
 // A metric is declared beside what it measures and handed a `Metrics` registry. Updating one is one
 // relaxed atomic addition, so hot paths may. `admin` renders the registry as Prometheus text.
+//
+// Tests: log_test.cc.
 #pragma once
 
 #include <array>
@@ -48,7 +50,7 @@ class Histogram {
   std::atomic<std::uint64_t> sum_{0};
 };
 
-/// Somebody whose series come and go, so that a registry cannot own them.
+/// A component whose series come and go, so that a registry cannot own them.
 class MetricsSource {
  public:
   virtual ~MetricsSource() = default;
@@ -60,8 +62,8 @@ class MetricsSource {
 /// registry. Registering the same name and labels twice gives the same object.
 class Metrics {
  public:
-  /// `name` as `weir_requests_total`; `labels` as `api="Fetch",zone="a"` (already escaped) or
-  /// empty.
+  /// Registers a counter. `name` is like `weir_requests_total`; `labels` is empty or like
+  /// `api="Fetch",zone="a"`, already escaped.
   Counter& counter(std::string_view name, std::string_view help, std::string_view labels = {});
   Gauge& gauge(std::string_view name, std::string_view help, std::string_view labels = {});
   /// Observed values are multiplied by `scale` when rendered: microseconds with 1e-6 for a

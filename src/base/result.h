@@ -3,6 +3,8 @@
 // One error channel for the whole project: a code for programs, a message for people. Context is
 // added on the way up with `with_context`, so that the message that reaches a log says what
 // happened, where, and what to do.
+//
+// Tests: log_test.cc.
 #pragma once
 
 #include <expected>
@@ -12,7 +14,7 @@
 
 namespace weir {
 
-/// What a caller can do about an error. Kafka's codes exist only in `broker/`.
+/// What a caller can do about an error. `broker/` maps these codes to Kafka's.
 enum class ErrorCode : unsigned char {
   invalid_argument,  // the caller's input is wrong; trying again cannot help
   corrupt,           // bytes do not match their checksum or format
@@ -50,7 +52,7 @@ using Result = std::expected<T, Error>;
 /// The same error with "context: " before its message.
 [[nodiscard]] std::unexpected<Error> with_context(Error error, std::string_view context);
 
-/// "code: message", for logs.
+/// Formats an error as "code: message", for logs.
 std::string describe(const Error& error);
 
 }  // namespace weir

@@ -23,8 +23,8 @@ class Secret {
   /// What may be shown: *** if there is something.
   std::string_view shown() const { return value_.empty() ? "" : "***"; }
 
-  /// For deciding whether a refresh brought anything new, not for checking a peer's claim: the time
-  /// depends on the contents.
+  /// Compares in a time that depends on the contents. Use it to see whether a refresh brought
+  /// anything new, never to check a peer's claim.
   friend bool operator==(const Secret&, const Secret&) = default;
   template <class Traits>
   friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,

@@ -8,7 +8,7 @@
 namespace weir {
 namespace {
 
-TEST(Secret, PrintsAsStars) {
+TEST(Secret, prints_as_stars) {
   std::ostringstream out;
   out << Secret("hunter2");
   EXPECT_EQ(out.str(), "***");
@@ -17,7 +17,7 @@ TEST(Secret, PrintsAsStars) {
   EXPECT_EQ(Secret().shown(), "");
 }
 
-TEST(Secret, ConvertsToNothingThatCouldBeLogged) {
+TEST(Secret, converts_to_nothing_that_could_be_logged) {
   EXPECT_FALSE((std::convertible_to<Secret, std::string>));
   EXPECT_FALSE((std::convertible_to<Secret, std::string_view>));
   EXPECT_FALSE((std::convertible_to<std::string, Secret>));

@@ -15,7 +15,7 @@ struct Strong {
   constexpr Strong() = default;
   constexpr explicit Strong(T v) : value(v) {}
   friend constexpr auto operator<=>(Strong, Strong) = default;
-  /// The next one; positions and offsets are dense.
+  /// Returns the successor; positions and offsets are dense.
   constexpr Strong next() const { return Strong(static_cast<T>(value + 1)); }
 };
 

@@ -15,14 +15,16 @@
 
 namespace weir {
 
-/// Bytes. Binary units KiB, MiB, GiB, TiB (also K, M, G, T), decimal units KB, MB, GB, TB, B; in
-/// any case. Errors: invalid_argument with a sentence that says what would be right.
+/// Parses a size into bytes. Binary units KiB, MiB, GiB, TiB (also K, M, G, T), decimal units KB,
+/// MB, GB, TB, B; in any case. Errors: invalid_argument with a sentence that says what would be
+/// right.
 Result<std::uint64_t> parse_size(std::string_view text);
 
-/// Nothing for `forever`. Units ns, us, ms, s, m or min, h, d, w. Errors: invalid_argument.
+/// Parses a duration; `forever` yields nothing. Units ns, us, ms, s, m or min, h, d, w. Errors:
+/// invalid_argument.
 Result<std::optional<Duration>> parse_duration(std::string_view text);
 
-/// Decimal digits with an optional minus; the whole text. Errors: invalid_argument.
+/// Parses the whole text as decimal digits with an optional minus. Errors: invalid_argument.
 Result<std::int64_t> parse_integer(std::string_view text);
 
 /// The shortest exact form: "256MiB", "1000B".

@@ -5,7 +5,7 @@
 
 namespace weir {
 
-/// "0.1.0".
+/// Returns the version, such as "0.1.0".
 std::string_view version();
 
 }  // namespace weir

@@ -12,22 +12,27 @@ rt::Task<bool> AnswerRoom::take(std::size_t bytes) {
     co_await rt::yield(broker_.loop());
   }
   if (full_) co_return false;
-  if (uncounted_ + bytes <= kUncountedAnswerBytes) {
-    uncounted_ += bytes;
-    co_return true;
-  }
-  full_ = !co_await reserve(bytes);
+  if (take_now(bytes)) co_return true;
+  SharedPool& out = broker_.memory().out;
+  full_ = !hold_.empty() || context_.connection.cancelled ||
+          !co_await out.reserve(broker_.loop(), bytes, broker_.loop().now() + kAnswerRoomWaitMax);
+  if (!full_) hold_.add(out.pool(), bytes);
   co_return !full_;
 }
 
-rt::Task<bool> AnswerRoom::reserve(std::size_t bytes) {
-  if (context_.connection.cancelled) co_return false;
+bool AnswerRoom::take_now(std::size_t bytes) {
+  if (uncounted_ + bytes <= kUncountedAnswerBytes) {
+    uncounted_ += bytes;
+    return true;
+  }
+  if (context_.connection.cancelled) return false;
   SharedPool& out = broker_.memory().out;
-  bool got = out.try_reserve(bytes);
-  if (!got && hold_.empty())
-    got = co_await out.reserve(broker_.loop(), bytes, broker_.loop().now() + kAnswerRoomWaitMax);
-  if (got) hold_.add(out.pool(), bytes);
-  co_return got;
+  if (!out.try_reserve(bytes)) {
+    broker_.memory().note_shortage(broker_.loop().now());
+    return false;
+  }
+  hold_.add(out.pool(), bytes);
+  return true;
 }
 
 std::string AnswerRoom::refusal(std::string_view what) const {

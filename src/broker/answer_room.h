@@ -5,10 +5,11 @@
 // bytes of the pool *out* before it is built, the bytes are held until the answer is written, and
 // building lets others run now and then. An item for which there is no room is refused.
 //
-// Only the first bytes may be waited for: who holds some of the pool never waits for more, so two
-// answers cannot wait for each other. One item alone may exceed the pool, which must then be empty.
-// Small answers are not counted: a full pool stops no ordinary client. Lives in the frame of
-// `serve_large`; used on the engine's loop.
+// An answer may wait only for its first bytes. Once it holds part of the pool it never waits for
+// more, so two answers cannot wait for each other. One item may exceed the pool if the pool is
+// empty. Small answers are not counted, so a full pool stops no ordinary client. The object lives
+// in the frame of `serve_large` and is used on the engine's loop.
+// Tests: handlers/large_answers_test.cc.
 #pragma once
 
 #include <cstddef>
@@ -26,17 +27,18 @@ class AnswerRoom {
  public:
   AnswerRoom(Broker& broker, const RequestContext& context) : broker_(broker), context_(context) {}
 
-  /// Call before (or, for an item that is small by itself, after) `bytes` are built. False: refuse
-  /// the item, and all that follow. May suspend, so views of the catalog end here.
+  /// Reserves memory for an item; call it before building the item, unless that is small. After
+  /// false, refuse this item and all later ones. It may suspend, which invalidates references into
+  /// the catalog.
   rt::Task<bool> take(std::size_t bytes);
-  /// For the refusal of an item: what happened and what to do. `what` are the items, in plural.
+  /// Reserves memory without waiting, for an item that is already built.
+  bool take_now(std::size_t bytes);
+  /// Returns the message for a refused item. `what` names the items, in the plural.
   std::string refusal(std::string_view what) const;
 
   PoolHold release() { return std::exchange(hold_, PoolHold()); }
 
  private:
-  rt::Task<bool> reserve(std::size_t bytes);
-
   Broker& broker_;
   const RequestContext& context_;
   PoolHold hold_;

@@ -2,15 +2,18 @@
 //
 // Its references are given by `app` and outlive it. The caches belong to the engine's loop;
 // everything else is immutable after construction.
+// Tests: those of the handlers.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "api/engine.h"
+#include "api/topic_settings.h"
 #include "base/log.h"
+#include "broker/config/effective_topic_configs.h"
 #include "broker/config/sources.h"
-#include "broker/config/topic_settings.h"
 #include "broker/fetch_session.h"
 #include "broker/request_context.h"
 #include "broker/telemetry/client_metrics.h"
@@ -20,50 +23,59 @@
 
 namespace weir::broker {
 
+class Authorizer;
 struct HandlerTable;
 class MemoryBudget;
 
 /// Everything a broker borrows.
 struct BrokerParts {
-  engine::Engine& engine;
-  /// For decompression and compression.
+  api::Engine& engine;
+  /// The workers compress and decompress batches.
   rt::Workers& workers;
-  /// Used on the engine's loop.
+  /// The source of randomness is used only on the engine's loop.
   rt::Random& random;
   MemoryBudget& memory;
   Metrics& metrics;
   Logger& log;
   const config::StaticValues& given;
+  /// Without an authorizer, every client may do everything.
+  const Authorizer* authorizer = nullptr;
 };
 
 class Broker {
  public:
   Broker(const BrokerParts& parts, const HandlerTable& table);
 
-  engine::Engine& engine() const { return parts_.engine; }
+  api::Engine& engine() const { return parts_.engine; }
   rt::Loop& loop() const { return parts_.engine.loop(); }
-  const state::Catalog& catalog() const { return parts_.engine.catalog(); }
+  const api::Catalog& catalog() const { return parts_.engine.catalog(); }
   rt::Workers& workers() const { return parts_.workers; }
   rt::Random& random() const { return parts_.random; }
   MemoryBudget& memory() const { return parts_.memory; }
   Metrics& metrics() const { return parts_.metrics; }
   Logger& log() const { return parts_.log; }
   const config::StaticValues& given() const { return parts_.given; }
+  const Authorizer* authorizer() const { return parts_.authorizer; }
   const HandlerTable& table() const { return table_; }
 
-  /// On the engine's loop.
+  /// The functions below may be called only on the engine's loop.
   config::Sources config_sources() const { return {given(), catalog(), engine().node_id()}; }
-  const config::TopicSettings& settings_of(const state::TopicInfo& topic) {
-    return topic_settings_.of(config_sources(), topic);
+  const api::TopicSettings& settings_of(const api::TopicInfo& topic) {
+    const config::EffectiveTopicConfigs configs(given(), engine().node_id());
+    return topic_settings_.of(configs, catalog(), topic);
   }
   FetchSessionCache& fetch_sessions() { return fetch_sessions_; }
-  telemetry::Subscriptions& subscriptions() { return subscriptions_; }
+  const std::string& cluster_id() const { return catalog().cluster_id(); }
+  const std::vector<api::BrokerInfo>& live_brokers() const { return catalog().brokers(); }
+  telemetry::Subscription subscription_of(Uuid instance, const telemetry::ClientTraits& client) {
+    return subscriptions_.of(catalog(), instance, client);
+  }
   telemetry::ClientMetrics& client_metrics() { return client_metrics_; }
 
  private:
   BrokerParts parts_;
   const HandlerTable& table_;
-  config::TopicSettingsCache topic_settings_;
+  api::TopicSettingsCache topic_settings_;
   FetchSessionCache fetch_sessions_;
   telemetry::Subscriptions subscriptions_;
   telemetry::ClientMetrics client_metrics_;

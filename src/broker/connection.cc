@@ -1,5 +1,7 @@
 #include "broker/connection.h"
 
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include "broker/memory_budget.h"
@@ -13,6 +15,14 @@ namespace {
 
 constexpr std::int16_t kProduceKey = 0;
 constexpr std::int16_t kApiVersionsKey = 18;
+/// The first slots of a connection are free, so that a full pool stops no client. Each further slot
+/// is charged to the pool *work*.
+constexpr std::size_t kUncountedSlots = 2;
+constexpr std::size_t kSlotBytes = std::size_t{8} << 10;
+/// While memory is short, a peer whose answers hold some must take a piece of them in this time.
+constexpr Duration kStalledAnswerMax = 10s;
+/// Large answers are written in pieces, to tell a slow peer from one that reads nothing.
+constexpr std::size_t kWritePieceBytes = std::size_t{1} << 20;
 
 std::uint64_t micros(Duration d) {
   return static_cast<std::uint64_t>(std::max<Duration>(d, 0ns) / 1us);
@@ -24,7 +34,7 @@ Connection::Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std
                        std::uint64_t number)
     : lane_(lane),
       stream_(std::move(stream)),
-      info_(lane.broker.loop()),
+      info_(lane.broker.loop(), &lane.loop),
       fsm_(lane.options.frame_bytes_max),
       last_activity_(lane.loop.now()),
       ready_(lane.loop),
@@ -35,13 +45,12 @@ Connection::Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std
   info_.number = number;
   info_.listener = std::move(listener);
   info_.peer = stream_->peer();
-  info_.lane = &lane.loop;
 }
 
 rt::Task<void> Connection::run() {
   scope_.spawn(read_loop());
   scope_.spawn(write_loop());
-  while (!closing_ && !(draining_ && heard_)) co_await ending_.wait();
+  while (!closing_ && !(draining_ && peer_has_sent_)) co_await ending_.wait();
   co_await cancel_parked();
   // Bounded: every handler has a deadline, and a drain ends with close().
   while (!closing_ && !slots_.empty()) co_await ending_.wait();
@@ -56,7 +65,7 @@ void Connection::drop_slots() {
 }
 
 rt::Task<void> Connection::cancel_parked() {
-  engine::Engine& engine = lane_.broker.engine();
+  api::Engine& engine = lane_.broker.engine();
   co_await rt::resume_on(engine.loop());
   info_.cancelled = true;
   engine.wake_parked();
@@ -85,7 +94,7 @@ void Connection::fail_connection(std::string_view why) {
   close();
 }
 
-void Connection::check(MonoTime now) {
+void Connection::enforce_deadlines(MonoTime now) {
   if (closing_) return;
   if (fill_deadline_ != MonoTime{} && now >= fill_deadline_)
     return fail_connection("request not sent in time");
@@ -95,11 +104,31 @@ void Connection::check(MonoTime now) {
     return fail_connection("request stalled while others wait for memory");
   if (write_deadline_ != MonoTime{} && now >= write_deadline_)
     return fail_connection("answer not read in time");
+  if (withholds_memory(now)) return fail_connection("answer not read while others lack memory");
   if (slots_.empty() && fill_deadline_ == MonoTime{} &&
       now - last_activity_ >= lane_.options.idle_max) {
     // No log line: this is how well-behaved clients end.
     close();
   }
+}
+
+/// A finished answer counts even if it only waits behind a fetch that is parked for minutes.
+bool Connection::withholds_memory(MonoTime now) const {
+  MemoryBudget& memory = lane_.broker.memory();
+  const MonoTime since = now - kStalledAnswerMax;
+  if (!memory.shortage_since(since) && memory.work.waiting() == 0) return false;
+  return last_written_ <= since && std::ranges::any_of(slots_, [&](const auto& slot) {
+           const std::size_t held = slot->hold.bytes() + slot->context.work.bytes();
+           return line_.is_finished(slot->place) && slot->ended <= since &&
+                  (!slot->reply.hold.empty() || held > 2 * kSlotBytes);
+         });
+}
+
+void Connection::count_memory(Slot& slot, std::size_t bytes) {
+  MemoryPool& pool = lane_.broker.memory().work.pool();
+  pool.reserve_above_limit(bytes);
+  slot.hold.add(pool, bytes);
+  if (pool.used() > pool.bytes_max()) lane_.broker.memory().note_shortage(lane_.loop.now());
 }
 
 rt::Task<void> Connection::read_loop() {
@@ -110,7 +139,7 @@ rt::Task<void> Connection::read_loop() {
         if (!co_await read_step(step.into)) co_return close();
         break;
       case FrameFsm::Do::reserve: {
-        MemoryPool* pool = co_await make_room(step.bytes);
+        MemoryPool* pool = co_await admit_frame(step.bytes);
         if (pool == nullptr) co_return;
         fsm_.provide(Buffer::make(step.bytes, pool));
         break;
@@ -127,8 +156,8 @@ rt::Task<void> Connection::read_loop() {
 rt::Task<bool> Connection::read_step(MutableBytes into) {
   const bool fresh = !fsm_.inside_frame();
   Result<std::size_t> n = co_await stream_->read_some(into);
-  if (!n || *n == 0 || closing_ || (draining_ && !heard_)) co_return false;
-  heard_ = true;
+  if (!n || *n == 0 || closing_ || (draining_ && !peer_has_sent_)) co_return false;
+  peer_has_sent_ = true;
   last_activity_ = lane_.loop.now();
   if (fresh) frame_began_ = last_activity_;
   lane_.metrics.bytes_in.add(*n);
@@ -136,10 +165,14 @@ rt::Task<bool> Connection::read_step(MutableBytes into) {
   co_return true;
 }
 
-rt::Task<MemoryPool*> Connection::make_room(std::size_t bytes) {
-  // One request alone may exceed the limit of bytes, else it could never be read.
-  while (!closing_ && !slots_.empty() &&
-         (slots_.size() >= kInFlightRequestsMax || slot_bytes_ + bytes > kInFlightBytesMax))
+rt::Task<MemoryPool*> Connection::admit_frame(std::size_t bytes) {
+  MemoryBudget& memory = lane_.broker.memory();
+  if (bytes > memory.request_bytes_max()) {
+    queue_close("the request is larger than half of --memory; send less at once, or raise that");
+    co_return nullptr;
+  }
+  while (!closing_ &&
+         (!line_.admits(bytes) || (slots_.size() >= kUncountedSlots && memory.work_is_crowded())))
     co_await room_.wait();
   if (closing_) co_return nullptr;
   MemoryPool* pool = co_await reserve_frame(bytes);
@@ -186,7 +219,7 @@ bool Connection::accept_request(std::int16_t key, std::int16_t version, SharedBy
     queue_close("unsupported version " + std::to_string(version) + " of " + std::string(api->name));
     return false;
   }
-  const std::size_t bytes = frame.size();
+  const RequestLine::Request request{.api_key = key, .order = row->order, .bytes = frame.size()};
   serial::Reader reader(frame);
   wire::RequestHeader header;
   if (!decode(header, reader, api->request_header_version(version)) && served) {
@@ -203,96 +236,61 @@ bool Connection::accept_request(std::int16_t key, std::int16_t version, SharedBy
   if (context.client_id) context.zone = zone_of_client_id(*context.client_id);
   (context.zone ? lane_.metrics.zone_hits : lane_.metrics.zone_misses).add();
   context.arrived = lane_.loop.now();
-  if (row->order == Order::appends) context.ticket = info_.produce_order.take_ticket();
+  if (slots_.size() >= kUncountedSlots)
+    count_memory(*slot, kSlotBytes + (context.client_id ? context.client_id->size() : 0));
   slot->row = row;
-  slot->bytes = bytes;
   slot->began = frame_began_;
   if (served) slot->body = frame.slice(reader.position(), reader.remaining());
   frame_began_ = context.arrived;
   metrics.requests->add();
   metrics.received->observe(micros(context.arrived - slot->began));
   lane_.metrics.requests_in_flight.add(1);
-  slot_bytes_ += bytes;
   slots_.push_back(std::move(slot));
   frame = {};
   Slot* queued = slots_.back().get();
   if (served) {
+    queued->place = line_.add(request);
     scope_.spawn(serve_slot(queued));
   } else {
     queued->reply = lane_.broker.table().refuse_api_versions(lane_.broker.table(), queued->context);
-    queued->started = queued->done = true;
+    queued->place = line_.add_refused(request, queued->reply.frame.size());
     ready_.notify_all();
   }
   return true;
 }
 
 void Connection::queue_close(std::string why) {
-  // Behind the answers that are due before it.
+  // The close takes a place in the line, so that earlier requests still get their answers.
   static constexpr ApiMetrics kUncounted;
   auto slot = std::make_unique<Slot>(info_, kUncounted);
   slot->reply = Reply::close(std::move(why));
-  slot->started = slot->done = true;
+  slot->place = line_.add_refused({}, 0);
   lane_.metrics.requests_in_flight.add(1);
   fill_deadline_ = {};
   slots_.push_back(std::move(slot));
   ready_.notify_all();
 }
 
-bool Connection::turn_has_come(const Slot& slot) const {
-  for (const std::unique_ptr<Slot>& item : slots_) {
-    const Slot& earlier = *item;
-    if (&earlier == &slot) return true;
-    if (earlier.done) continue;
-    const Order theirs = earlier.row->order;
-    const bool same_api = earlier.row == slot.row;
-    switch (slot.row->order) {
-      case Order::reads:
-        if (theirs == Order::writes) return false;
-        break;
-      case Order::appends:
-        if (theirs == Order::writes || (same_api && !earlier.started)) return false;
-        break;
-      case Order::writes:
-        if (same_api ? !earlier.started : theirs != Order::reads) return false;
-        break;
-    }
-  }
-  return true;
-}
-
-bool Connection::room_for_answer(const Slot& slot) const {
-  // What changes something has a small answer, and goes into commits with many others.
-  if (slot.row->order != Order::reads) return true;
-  std::size_t ahead = 0;
-  std::size_t bytes = last_answer_bytes_;
-  for (const std::unique_ptr<Slot>& item : slots_) {
-    const Slot& earlier = *item;
-    if (&earlier == &slot) break;
-    if (earlier.row == nullptr || earlier.row->order != Order::reads) continue;
-    bytes += earlier.done ? earlier.reply.frame.size() : last_answer_bytes_;
-    if (++ahead >= kServedAheadMax || bytes > kUnwrittenBytesMax) return false;
-  }
-  return true;
-}
-
 rt::Task<void> Connection::serve_slot(Slot* slot) {
-  while (!closing_ && !(room_for_answer(*slot) && turn_has_come(*slot))) co_await turns_.wait();
+  while (!closing_ && !line_.may_begin(slot->place)) co_await turns_.wait();
   // Nothing begins for a client that is gone; what has begun is finished.
   if (closing_) co_return;
-  slot->started = true;
+  line_.begin(slot->place);
   turns_.notify_all();
   Reply reply = co_await slot->row->handle(lane_.broker, slot->context, std::move(slot->body));
-  slot->context.metrics.handled->observe(micros(lane_.loop.now() - slot->began));
+  slot->ended = lane_.loop.now();
+  slot->context.metrics.handled->observe(micros(slot->ended - slot->began));
+  if (reply.hold.empty() && reply.frame.size() > slot->context.work.bytes() + kSlotBytes)
+    count_memory(*slot, reply.frame.size());
   slot->reply = std::move(reply);
-  if (slot->row->order == Order::reads) last_answer_bytes_ = slot->reply.frame.size();
-  slot->done = true;
+  line_.finish(slot->place, slot->reply.frame.size());
   ready_.notify_all();
   turns_.notify_all();
 }
 
 rt::Task<void> Connection::write_loop() {
   while (!closing_) {
-    if (slots_.empty() || !slots_.front()->done) {
+    if (slots_.empty() || !line_.is_finished(slots_.front()->place)) {
       co_await ready_.wait();
       continue;
     }
@@ -305,7 +303,7 @@ rt::Task<bool> Connection::write_ready() {
   std::size_t bytes = 0;
   std::size_t count = 0;
   for (const std::unique_ptr<Slot>& slot : slots_) {
-    if (!slot->done || slot->reply.kind == Reply::Kind::close) break;
+    if (!line_.is_finished(slot->place) || slot->reply.kind == Reply::Kind::close) break;
     const std::vector<Bytes> views = slot->reply.frame.views();
     if (count != 0 && (bytes + slot->reply.frame.size() > kWriteBatchBytesMax ||
                        parts.size() + views.size() > kWriteBatchPartsMax))
@@ -320,12 +318,29 @@ rt::Task<bool> Connection::write_ready() {
   }
   if (bytes != 0) {
     write_deadline_ = lane_.loop.now() + kWriteStallMax + (bytes / kFillBytesPerSecond) * 1s;
-    Result<void> written = co_await stream_->write(parts);
+    const bool written = co_await write_in_pieces(std::move(parts));
     write_deadline_ = {};
     if (!written || closing_) co_return false;
     lane_.metrics.bytes_out.add(bytes);
   }
   pop_written(count);
+  co_return true;
+}
+
+rt::Task<bool> Connection::write_in_pieces(std::vector<Bytes> parts) {
+  for (std::span<Bytes> rest = parts; !rest.empty();) {
+    std::size_t count = 0;
+    std::size_t bytes = 0;
+    while (count < rest.size() && bytes < kWritePieceBytes) bytes += rest[count++].size();
+    // The last part is cut where it reaches far beyond the piece.
+    Bytes& last = rest[count - 1];
+    const Bytes beyond = last.last(bytes > 2 * kWritePieceBytes ? bytes - kWritePieceBytes : 0);
+    last = last.first(last.size() - beyond.size());
+    if (!co_await stream_->write(rest.first(count)) || closing_) co_return false;
+    last_written_ = lane_.loop.now();
+    last = beyond;
+    rest = rest.subspan(beyond.empty() ? count : count - 1);
+  }
   co_return true;
 }
 
@@ -335,7 +350,7 @@ void Connection::pop_written(std::size_t count) {
   for (; count != 0; --count) {
     const Slot& slot = *slots_.front();
     slot.context.metrics.answered->observe(micros(last_activity_ - slot.began));
-    slot_bytes_ -= slot.bytes;
+    line_.pop_answered();
     slots_.pop_front();
   }
   room_.notify_all();

@@ -1,13 +1,14 @@
 // Connection: one client's socket: reads requests ahead, answers them in order.
 //
-// Three kinds of coroutines of one lane share a queue of slots. The reader cuts frames and appends
-// a slot for each; one task per slot waits for its turn (Order), serves it and stores the reply;
-// the writer writes the ready slots from the front, many at a time. So reading does not stop while
-// a request waits, and answers keep the order of requests.
+// Three kinds of coroutines on one lane share a queue of slots. The reader cuts frames and appends
+// a slot for each. One task per slot waits until RequestLine lets it begin, calls the handler and
+// stores the reply. The writer writes the finished slots from the front, many at a time. So reading
+// does not stop while a request waits, and answers keep the order of requests.
 //
-// Bounds: slots, their bytes and their answers' (limits.h), bytes of frames by the pool *in*, time
-// by `check`, which the lane calls once a second. All tasks belong to the connection's scope; `run`
-// ends when all have ended, so a slot's task may use the connection freely. Owned by its lane.
+// RequestLine bounds the slots and their answers, the pool *in* bounds the frames, and the lane
+// calls `enforce_deadlines` once a second. The lane owns the connection. `run` ends only when all
+// tasks have ended, so a slot's task may use the connection freely.
+// Tests: server_test.cc, server_drain_test.cc, server_stall_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +21,7 @@
 #include "broker/frame_fsm.h"
 #include "broker/handler_table.h"
 #include "broker/peer_log.h"
+#include "broker/request_line.h"
 #include "broker/server_metrics.h"
 #include "broker/server_options.h"
 #include "rt/scope.h"
@@ -41,19 +43,17 @@ class Connection {
   Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std::string listener,
              std::uint64_t number);
 
-  /// From the first read to the last task's end.
+  /// Serves the connection until it is closed and its last task has ended.
   rt::Task<void> run();
-  /// Reads no more, ends parked fetches, closes when what was read is answered. One that never sent
-  /// anything stays open until `close`.
+  /// Stops reading, ends parked fetches, and closes once all requests are answered. A connection
+  /// whose peer never sent anything stays open until `close`.
   void drain();
   /// Whether the other side ever sent anything.
-  bool heard() const { return heard_; }
-  /// Now, whatever is under way; for the end of a drain.
+  bool peer_has_sent() const { return peer_has_sent_; }
+  /// Closes the socket at once, even if requests are unanswered.
   void close();
   /// Closes if idle, if a reserved frame is not filled in time, or if the peer does not read.
-  void check(MonoTime now);
-
-  std::size_t in_flight() const { return slots_.size(); }
+  void enforce_deadlines(MonoTime now);
 
  private:
   struct Slot {
@@ -61,27 +61,31 @@ class Connection {
     RequestContext context;
     const HandlerRow* row = nullptr;
     SharedBytes body;
-    std::size_t bytes = 0;
+    RequestLine::Place place{};
     MonoTime began;
-    bool started = false;
-    bool done = false;
+    MonoTime ended;
+    /// This share of the pool *work* pays for the slot, and for an answer that no other pool
+    /// counts.
+    PoolHold hold;
     Reply reply;
   };
 
   rt::Task<void> read_loop();
   rt::Task<bool> read_step(MutableBytes into);
-  /// The pool that `bytes` are reserved of; null: nothing more is read.
-  rt::Task<MemoryPool*> make_room(std::size_t bytes);
+  /// Waits until a frame may be read, and returns the pool in which its bytes are reserved. Null
+  /// means that reading must stop.
+  rt::Task<MemoryPool*> admit_frame(std::size_t bytes);
   rt::Task<MemoryPool*> reserve_frame(std::size_t bytes);
-  /// False: no more requests are read from this connection.
+  /// Returns false if no more requests may be read from this connection.
   bool accept_frame(SharedBytes frame);
   bool accept_request(std::int16_t key, std::int16_t version, SharedBytes frame);
   void queue_close(std::string why);
-  bool turn_has_come(const Slot& slot) const;
-  bool room_for_answer(const Slot& slot) const;
   rt::Task<void> serve_slot(Slot* slot);
   rt::Task<void> write_loop();
   rt::Task<bool> write_ready();
+  rt::Task<bool> write_in_pieces(std::vector<Bytes> parts);
+  void count_memory(Slot& slot, std::size_t bytes);
+  bool withholds_memory(MonoTime now) const;
   void pop_written(std::size_t count);
   rt::Task<void> cancel_parked();
   void drop_slots();
@@ -91,21 +95,22 @@ class Connection {
   std::unique_ptr<rt::Stream> stream_;
   ConnectionInfo info_;
   FrameFsm fsm_;
+  RequestLine line_;
+  /// There is one slot for each request in `line_`, in the same order.
   std::deque<std::unique_ptr<Slot>> slots_;
-  std::size_t slot_bytes_ = 0;
-  /// Of the last request that only reads: what the next ones are expected to take.
-  std::size_t last_answer_bytes_ = 0;
-  bool heard_ = false;
+  bool peer_has_sent_ = false;
   bool draining_ = false;
   bool closing_ = false;
   MonoTime last_activity_;
-  /// First byte of the frame that is being read.
+  MonoTime last_written_{};
+  /// The first byte of the frame that is being read arrived at this time.
   MonoTime frame_began_;
-  /// When a reserved frame must be filled, or what is being written must be gone; 0 = not now.
+  /// By these times a reserved frame must be filled and a write must have ended. They are zero
+  /// while no frame or write is under way.
   MonoTime fill_deadline_{};
   MonoTime write_deadline_{};
-  /// What the coroutines wait on: the front may be ready to write; a slot may begin; slots have
-  /// gone; draining or closing began, or the last slot has gone.
+  /// The writer waits for `ready_`, requests wait for `turns_`, the reader waits for `room_` in the
+  /// line, and `run` waits for `ending_`.
   rt::Event ready_;
   rt::Event turns_;
   rt::Event room_;

@@ -7,23 +7,33 @@
 
 #include <cstdint>
 
+#include "api/refusal.h"
 #include "base/result.h"
-#include "broker/kafka_error.h"
-#include "state/refusal.h"
+#include "wire/kafka_error.h"
 
 namespace weir::broker {
+
+using wire::code;
+using wire::KafkaError;
 
 /// APIs whose clients react alike.
 enum class ApiClass : std::uint8_t {
   produce,
-  fetch,        // also ListOffsets and OffsetForLeaderEpoch
-  metadata,     // per topic
-  admin,        // topics, partitions, configs, records
-  coordinator,  // FindCoordinator, InitProducerId, groups, transactions
+  fetch,
+  metadata,
+  admin,
+  coordinator,
+  rebalance,
+  offset_commit,
+  offset_fetch,
+  producer_id,
+  describe_producers,
 };
-inline constexpr int kApiClasses = 5;
+inline constexpr int kApiClasses = 10;
 
-KafkaError to_kafka(ApiClass api, state::Refusal refusal);
+ApiClass api_class(std::int16_t api_key);
+
+KafkaError to_kafka(ApiClass api, api::Refusal refusal);
 KafkaError to_kafka(ApiClass api, ErrorCode failure);
 
 }  // namespace weir::broker

@@ -9,11 +9,33 @@ namespace weir::broker {
 namespace {
 
 using K = KafkaError;
-using R = state::Refusal;
+using R = api::Refusal;
 using E = ErrorCode;
 using Row = std::array<K, kApiClasses>;
 
-constexpr Row all(K code) { return {code, code, code, code, code}; }
+constexpr Row all(K code) {
+  Row row{};
+  row.fill(code);
+  return row;
+}
+
+/// Only three classes tell one passing trouble from another.
+constexpr Row passing(K produce, K fetch, K admin) {
+  return {produce,
+          fetch,
+          K::leader_not_available,
+          admin,
+          K::coordinator_not_available,
+          K::not_coordinator,
+          K::coordinator_load_in_progress,
+          K::coordinator_load_in_progress,
+          K::coordinator_load_in_progress,
+          K::not_leader_or_follower};
+}
+constexpr Row kNotNow =
+    passing(K::not_enough_replicas, K::kafka_storage_error, K::request_timed_out);
+constexpr Row kMoveOn =
+    passing(K::not_leader_or_follower, K::not_leader_or_follower, K::request_timed_out);
 
 template <class Key>
 struct Case {
@@ -25,31 +47,21 @@ struct Case {
 const Case<R> kRefusals[] = {
     {R::none, all(K::none)},
     {R::malformed, all(K::invalid_request)},
-    {R::unsupported_level,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
-    {R::not_registered,
-     {K::not_leader_or_follower, K::not_leader_or_follower, K::leader_not_available,
-      K::request_timed_out, K::coordinator_not_available}},
-    {R::stale_registration,
-     {K::not_leader_or_follower, K::not_leader_or_follower, K::leader_not_available,
-      K::request_timed_out, K::coordinator_not_available}},
+    {R::unsupported_level, kNotNow},
+    {R::not_registered, kMoveOn},
+    {R::stale_registration, kMoveOn},
     {R::unknown_topic, all(K::unknown_topic_or_partition)},
     {R::unknown_partition, all(K::unknown_topic_or_partition)},
     {R::topic_exists, all(K::topic_already_exists)},
     {R::topic_name_collision, all(K::invalid_topic_exception)},
     {R::invalid_partitions, all(K::invalid_partitions)},
-    {R::guard_mismatch,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
+    {R::guard_mismatch, kNotNow},
     {R::duplicate, all(K::none)},
     {R::duplicate_forgotten, all(K::duplicate_sequence_number)},
     {R::out_of_order_sequence, all(K::out_of_order_sequence_number)},
     {R::unknown_producer, all(K::unknown_producer_id)},
     {R::invalid_producer_epoch, all(K::invalid_producer_epoch)},
-    {R::born_before_horizon,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
+    {R::born_before_horizon, kNotNow},
     {R::offset_out_of_range, all(K::offset_out_of_range)},
     {R::not_found, all(K::resource_not_found)},
     {R::group_not_found, all(K::group_id_not_found)},
@@ -67,45 +79,28 @@ const Case<R> kRefusals[] = {
     {R::unreleased_instance, all(K::unreleased_instance_id)},
     {R::unsupported_assignor, all(K::unsupported_assignor)},
     {R::limit_reached,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::policy_violation,
-      K::coordinator_not_available}},
+     passing(K::not_enough_replicas, K::kafka_storage_error, K::policy_violation)},
 };
 
 const Case<E> kFailures[] = {
     {E::invalid_argument, all(K::invalid_request)},
-    {E::corrupt,
-     {K::corrupt_message, K::corrupt_message, K::leader_not_available, K::kafka_storage_error,
-      K::coordinator_not_available}},
+    {E::corrupt, passing(K::corrupt_message, K::corrupt_message, K::kafka_storage_error)},
     {E::not_found, all(K::unknown_server_error)},
     {E::already_exists, all(K::unknown_server_error)},
-    {E::precondition,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
-    {E::unavailable,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
+    {E::precondition, kNotNow},
+    {E::unavailable, kNotNow},
     {E::unknown_outcome,
-     {K::request_timed_out, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
-    {E::timed_out,
-     {K::request_timed_out, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
-    {E::out_of_space,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
-    {E::configuration,
-     {K::kafka_storage_error, K::kafka_storage_error, K::leader_not_available, K::request_timed_out,
-      K::coordinator_not_available}},
+     passing(K::request_timed_out, K::kafka_storage_error, K::request_timed_out)},
+    {E::timed_out, passing(K::request_timed_out, K::kafka_storage_error, K::request_timed_out)},
+    {E::out_of_space, kNotNow},
+    {E::configuration, kNotNow},
     {E::too_large,
      {K::message_too_large, K::kafka_storage_error, K::leader_not_available, K::policy_violation,
-      K::coordinator_not_available}},
+      K::invalid_request, K::invalid_request, K::invalid_commit_offset_size, K::invalid_request,
+      K::invalid_request, K::invalid_request}},
     {E::unsupported, all(K::unsupported_version)},
-    {E::cancelled,
-     {K::not_leader_or_follower, K::not_leader_or_follower, K::leader_not_available,
-      K::request_timed_out, K::coordinator_not_available}},
-    {E::closed,
-     {K::not_leader_or_follower, K::not_leader_or_follower, K::leader_not_available,
-      K::request_timed_out, K::coordinator_not_available}},
+    {E::cancelled, kMoveOn},
+    {E::closed, kMoveOn},
     {E::internal, all(K::unknown_server_error)},
 };
 
@@ -116,7 +111,7 @@ void expect_row(const Case<Key>& c) {
         << "row " << static_cast<int>(c.key) << " class " << api;
 }
 
-TEST(ErrorMap, EveryRefusalHasItsRow) {
+TEST(ErrorMap, every_refusal_has_its_row) {
   std::set<R> seen;
   for (const Case<R>& c : kRefusals) {
     expect_row(c);
@@ -125,7 +120,7 @@ TEST(ErrorMap, EveryRefusalHasItsRow) {
   EXPECT_EQ(seen.size(), static_cast<std::size_t>(R::group_exists) + 1) << "a row is missing";
 }
 
-TEST(ErrorMap, EveryErrorCodeHasItsRow) {
+TEST(ErrorMap, every_error_code_has_its_row) {
   std::set<E> seen;
   for (const Case<E>& c : kFailures) {
     expect_row(c);
@@ -134,10 +129,11 @@ TEST(ErrorMap, EveryErrorCodeHasItsRow) {
   EXPECT_EQ(seen.size(), static_cast<std::size_t>(E::internal) + 1) << "a row is missing";
 }
 
-TEST(ErrorMap, AStoreFaultIsNeverFatalToAClient) {
-  const std::set<K> retried = {K::kafka_storage_error, K::leader_not_available,
-                               K::request_timed_out, K::coordinator_not_available,
-                               K::not_leader_or_follower};
+TEST(ErrorMap, a_store_fault_is_never_fatal_to_a_client) {
+  const std::set<K> retried = {K::kafka_storage_error,    K::leader_not_available,
+                               K::request_timed_out,      K::coordinator_not_available,
+                               K::not_leader_or_follower, K::not_enough_replicas,
+                               K::not_coordinator,        K::coordinator_load_in_progress};
   for (E failure : {E::unavailable, E::timed_out, E::unknown_outcome, E::out_of_space,
                     E::configuration, E::cancelled})
     for (int api = 0; api < kApiClasses; ++api)

@@ -1,8 +1,8 @@
 #include "broker/features.h"
 
+#include "api/limits.h"
 #include "base/narrow.h"
 #include "broker/handler_table.h"
-#include "state/limits.h"
 
 namespace weir::broker {
 namespace {
@@ -11,7 +11,7 @@ namespace {
 struct KafkaFeature {
   std::string_view name;
   std::int16_t level;
-  /// The API without which the level would be a lie.
+  /// The feature is advertised only if this API is served.
   std::int16_t needs;
 };
 constexpr KafkaFeature kKafkaFeatures[] = {
@@ -30,10 +30,10 @@ std::vector<Feature> features_of(const Broker& broker) {
     if (broker.table().find(feature.needs))
       out.push_back({feature.name, feature.level, feature.level, feature.level});
   // Before genesis is folded there is no level yet.
-  const std::uint16_t level = broker.engine().status().feature_level.value;
+  const std::uint16_t level = broker.engine().feature_level().value;
   if (level > 0)
     out.push_back({kWeirFeature, narrow<std::int16_t>(level),
-                   narrow<std::int16_t>(std::max(level, state::kFeatureLevelNewest)),
+                   narrow<std::int16_t>(std::max(level, api::kFeatureLevelNewest)),
                    narrow<std::int16_t>(level)});
   return out;
 }

@@ -43,6 +43,7 @@ void FetchSession::put(const FetchAsk& ask) {
     found->second->ask = ask;
     return;
   }
+  bytes_ += bytes_of_partition(ask.key.name);
   entries_.push_back({.ask = ask});
   index_.emplace(ask.key, std::prev(entries_.end()));
 }
@@ -50,6 +51,7 @@ void FetchSession::put(const FetchAsk& ask) {
 void FetchSession::forget(const FetchKey& key) {
   auto found = index_.find(key);
   if (found == index_.end()) return;
+  bytes_ -= bytes_of_partition(key.name);
   entries_.erase(found->second);
   index_.erase(found);
 }
@@ -68,7 +70,7 @@ FetchPlan FetchSessionCache::plan(FetchSessionRequest request, MonoTime now, std
 
 FetchPlan FetchSessionCache::create(FetchSessionRequest request, MonoTime now,
                                     std::uint64_t random) {
-  if (request.asks.empty() || !make_room(request.asks.size(), now))
+  if (request.asks.empty() || !make_room(request.asks, now))
     return {.asks = std::move(request.asks)};
   std::int32_t id = 0;
   while (id == 0 || sessions_.contains(id)) {
@@ -79,6 +81,7 @@ FetchPlan FetchSessionCache::create(FetchSessionRequest request, MonoTime now,
   auto session = std::make_shared<FetchSession>(id, request.uses_topic_ids, now);
   for (const FetchAsk& ask : request.asks) session->put(ask);
   partitions_ += session->size();
+  bytes_ += session->bytes();
   sessions_.emplace(id, session);
   FetchPlan plan{.session = session, .asks = session->asks()};
   return plan;
@@ -97,11 +100,13 @@ FetchPlan FetchSessionCache::resume(FetchSessionRequest request, MonoTime now) {
                              : session->next_epoch_ + 1;
   session->last_used_ = now;
   const std::size_t before = session->size();
+  bytes_ -= session->bytes();
   for (const FetchKey& key : request.forgotten) session->forget(key);
   for (const FetchAsk& ask : request.asks) session->put(ask);
   partitions_ += session->size();
+  bytes_ += session->bytes();
   partitions_ -= before;
-  if (session->size() == 0 || partitions_ > kFetchSessionPartitionsMax) {
+  if (session->size() == 0 || partitions_ > kFetchSessionPartitionsMax || bytes_ > bytes_max_) {
     // The client learns from session id 0 that there is no session any more.
     FetchPlan plan{.asks = session->asks()};
     remove(found);
@@ -113,11 +118,29 @@ FetchPlan FetchSessionCache::resume(FetchSessionRequest request, MonoTime now) {
 
 void FetchSessionCache::remove(Sessions::iterator at) {
   partitions_ -= at->second->size();
+  bytes_ -= at->second->bytes();
   sessions_.erase(at);
 }
 
-bool FetchSessionCache::make_room(std::size_t size, MonoTime now) {
-  if (size + partitions_ > kFetchSessionPartitionsMax) return false;
+std::size_t FetchSessionCache::bytes_of(std::int32_t session_id) const {
+  const auto found = sessions_.find(session_id);
+  return found == sessions_.end() ? 0 : found->second->bytes();
+}
+
+bool FetchSessionCache::make_room(const std::vector<FetchAsk>& asks, MonoTime now) {
+  const std::size_t size = asks.size();
+  std::size_t bytes = 0;
+  for (const FetchAsk& ask : asks) bytes += FetchSession::bytes_of_partition(ask.key.name);
+  const auto fits = [&] {
+    return size + partitions_ <= kFetchSessionPartitionsMax && bytes + bytes_ <= bytes_max_;
+  };
+  for (auto next = sessions_.begin(); next != sessions_.end() && !fits();) {
+    const auto at = next++;
+    if (at->second->last_used_ + kFetchSessionEvictionAge > now) continue;
+    remove(at);
+    ++evictions_;
+  }
+  if (!fits()) return false;
   if (sessions_.size() < slots_max_) return true;
   auto victim = sessions_.end();
   for (auto at = sessions_.begin(); at != sessions_.end(); ++at) {

@@ -17,7 +17,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "broker/kafka_error.h"
+#include "broker/error_map.h"
 
 namespace weir::broker {
 
@@ -57,17 +57,21 @@ class FetchSession {
 
   std::int32_t id() const { return id_; }
   std::size_t size() const { return entries_.size(); }
-  /// What to fetch, in the order in which it should be served: what got records last goes last.
+  /// Returns the memory that the session's partitions take.
+  std::size_t bytes() const { return bytes_; }
+  static std::size_t bytes_of_partition(const std::string& topic) { return 256 + 2 * topic.size(); }
+  /// Lists the partitions in the order in which to serve them; the last to get records comes last.
   std::vector<FetchAsk> asks() const;
-  /// Whether `news` of `key` belongs into an incremental answer; remembers what was told. A
-  /// partition that gets records moves to the end of the order. False for a key that is gone.
+  /// Remembers what is sent about a partition, and returns whether an incremental answer must
+  /// include it. A partition that gets records moves to the end of the order. For a partition that
+  /// has left the session the result is false.
   bool note(const FetchKey& key, const FetchNews& news, bool full_answer);
 
  private:
   friend class FetchSessionCache;
   struct Entry {
     FetchAsk ask;
-    /// Last told; -1 before the first answer.
+    /// The client was last sent these offsets; they are -1 before the first answer.
     std::int64_t high_watermark = -1;
     std::int64_t last_stable = -1;
     std::int64_t log_start = -1;
@@ -80,13 +84,14 @@ class FetchSession {
   std::int32_t next_epoch_ = 1;
   MonoTime created_;
   MonoTime last_used_;
+  std::size_t bytes_ = 0;
   std::list<Entry> entries_;
   std::unordered_map<FetchKey, std::list<Entry>::iterator, FetchKeyHash> index_;
 };
 
 struct FetchSessionRequest {
   std::int32_t session_id = 0;
-  /// -1: without a session. 0: begin one. Above: continue.
+  /// Epoch -1 asks for no session, 0 begins one, and a higher epoch continues one.
   std::int32_t epoch = -1;
   bool uses_topic_ids = false;
   std::vector<FetchAsk> asks;
@@ -96,7 +101,7 @@ struct FetchSessionRequest {
 /// What to do for a request.
 struct FetchPlan {
   KafkaError error = KafkaError::none;
-  /// Null: a full answer without a session (id 0).
+  /// Without a session the answer is a full one and has session id 0.
   std::shared_ptr<FetchSession> session;
   /// Only partitions with news are answered.
   bool incremental = false;
@@ -105,13 +110,16 @@ struct FetchPlan {
 
 class FetchSessionCache {
  public:
-  explicit FetchSessionCache(std::size_t slots_max) : slots_max_(slots_max) {}
+  explicit FetchSessionCache(std::size_t slots_max, std::size_t bytes_max = SIZE_MAX)
+      : slots_max_(slots_max), bytes_max_(bytes_max) {}
 
   /// `random` is where a new session's id is taken from.
   FetchPlan plan(FetchSessionRequest request, MonoTime now, std::uint64_t random);
 
   std::size_t size() const { return sessions_.size(); }
   std::size_t partitions() const { return partitions_; }
+  /// Returns the memory that a session takes, or 0 if it does not exist.
+  std::size_t bytes_of(std::int32_t session_id) const;
   std::uint64_t evictions() const { return evictions_; }
 
  private:
@@ -119,10 +127,12 @@ class FetchSessionCache {
   FetchPlan create(FetchSessionRequest request, MonoTime now, std::uint64_t random);
   FetchPlan resume(FetchSessionRequest request, MonoTime now);
   void remove(Sessions::iterator at);
-  /// Makes room for a session of `size` partitions; false if nobody may be evicted for it.
-  bool make_room(std::size_t size, MonoTime now);
+  /// Makes room for a session of these partitions; false if nobody may be evicted for it.
+  bool make_room(const std::vector<FetchAsk>& asks, MonoTime now);
 
   std::size_t slots_max_;
+  std::size_t bytes_max_;
+  std::size_t bytes_ = 0;
   Sessions sessions_;
   std::size_t partitions_ = 0;
   std::uint64_t evictions_ = 0;

@@ -30,7 +30,7 @@ FetchPlan begin(FetchSessionCache& cache, std::vector<FetchAsk> asks, MonoTime n
   return cache.plan({.epoch = 0, .asks = std::move(asks)}, now, random);
 }
 
-TEST(FetchSession, EpochZeroCreatesASessionAndAnswersEverything) {
+TEST(FetchSession, epoch_zero_creates_a_session_and_answers_everything) {
   FetchSessionCache cache(10);
   FetchPlan plan = begin(cache, {ask(0), ask(1)});
   ASSERT_TRUE(plan.session);
@@ -40,7 +40,7 @@ TEST(FetchSession, EpochZeroCreatesASessionAndAnswersEverything) {
   EXPECT_TRUE(plan.session->note(key(0), quiet(), true));
 }
 
-TEST(FetchSession, WithoutEpochThereIsNone) {
+TEST(FetchSession, without_epoch_there_is_none) {
   FetchSessionCache cache(10);
   FetchPlan plan = cache.plan({.epoch = -1, .asks = {ask(0)}}, kStart, 1);
   EXPECT_EQ(plan.error, KafkaError::none);
@@ -48,7 +48,7 @@ TEST(FetchSession, WithoutEpochThereIsNone) {
   EXPECT_EQ(cache.size(), 0u);
 }
 
-TEST(FetchSession, IncrementalAddsChangesAndForgets) {
+TEST(FetchSession, incremental_adds_changes_and_forgets) {
   FetchSessionCache cache(10);
   std::int32_t id = begin(cache, {ask(0), ask(1)}).session->id();
   FetchPlan plan =
@@ -64,7 +64,7 @@ TEST(FetchSession, IncrementalAddsChangesAndForgets) {
   EXPECT_EQ(partitions(plan.asks), (std::vector{1, 2}));
 }
 
-TEST(FetchSession, OnlyChangedPartitionsAreAnswered) {
+TEST(FetchSession, only_changed_partitions_are_answered) {
   FetchSessionCache cache(10);
   FetchPlan plan = begin(cache, {ask(0)});
   FetchSession& session = *plan.session;
@@ -83,7 +83,7 @@ TEST(FetchSession, OnlyChangedPartitionsAreAnswered) {
   EXPECT_FALSE(session.note(key(9), records(), false)) << "forgotten meanwhile";
 }
 
-TEST(FetchSession, PartitionsThatGotRecordsGoLast) {
+TEST(FetchSession, partitions_that_got_records_go_last) {
   FetchSessionCache cache(10);
   FetchPlan plan = begin(cache, {ask(0), ask(1), ask(2)});
   plan.session->note(key(0), records(), true);
@@ -91,7 +91,7 @@ TEST(FetchSession, PartitionsThatGotRecordsGoLast) {
   EXPECT_EQ(partitions(plan.session->asks()), (std::vector{1, 2, 0}));
 }
 
-TEST(FetchSession, UnknownIdAndWrongEpochAreErrors) {
+TEST(FetchSession, unknown_id_and_wrong_epoch_are_errors) {
   FetchSessionCache cache(10);
   std::int32_t id = begin(cache, {ask(0)}).session->id();
   EXPECT_EQ(cache.plan({.session_id = id + 1, .epoch = 1}, kStart, 1).error,
@@ -104,7 +104,7 @@ TEST(FetchSession, UnknownIdAndWrongEpochAreErrors) {
             KafkaError::invalid_fetch_session_epoch);
 }
 
-TEST(FetchSession, EpochMinusOneClosesIt) {
+TEST(FetchSession, epoch_minus_one_closes_it) {
   FetchSessionCache cache(10);
   std::int32_t id = begin(cache, {ask(0)}).session->id();
   EXPECT_FALSE(cache.plan({.session_id = id, .epoch = -1, .asks = {ask(0)}}, kStart, 1).session);
@@ -112,7 +112,7 @@ TEST(FetchSession, EpochMinusOneClosesIt) {
   EXPECT_EQ(cache.partitions(), 0u);
 }
 
-TEST(FetchSession, ForgettingAllEndsIt) {
+TEST(FetchSession, forgetting_all_ends_it) {
   FetchSessionCache cache(10);
   std::int32_t id = begin(cache, {ask(0)}).session->id();
   FetchPlan plan = cache.plan({.session_id = id, .epoch = 1, .forgotten = {key(0)}}, kStart, 1);
@@ -121,7 +121,7 @@ TEST(FetchSession, ForgettingAllEndsIt) {
   EXPECT_EQ(cache.size(), 0u);
 }
 
-TEST(FetchSession, AFullCacheEvictsWhoWasUnusedAndElseRefuses) {
+TEST(FetchSession, a_full_cache_evicts_who_was_unused_and_else_refuses) {
   FetchSessionCache cache(2);
   begin(cache, {ask(0)});
   begin(cache, {ask(0), ask(1), ask(2)});
@@ -132,7 +132,7 @@ TEST(FetchSession, AFullCacheEvictsWhoWasUnusedAndElseRefuses) {
   EXPECT_EQ(cache.evictions(), 1u);
 }
 
-TEST(FetchSession, ABiggerSessionTakesThePlaceOfAnOldSmallOneInUse) {
+TEST(FetchSession, a_bigger_session_takes_the_place_of_an_old_small_one_in_use) {
   FetchSessionCache cache(1);
   std::int32_t id = begin(cache, {ask(0)}).session->id();
   MonoTime later = kStart + kFetchSessionEvictionAge;
@@ -143,13 +143,26 @@ TEST(FetchSession, ABiggerSessionTakesThePlaceOfAnOldSmallOneInUse) {
             KafkaError::fetch_session_id_not_found);
 }
 
-TEST(FetchSession, IdsDoNotRepeat) {
+TEST(FetchSession, ids_do_not_repeat) {
   FetchSessionCache cache(100);
   std::vector<std::int32_t> ids;
   for (int i = 0; i < 50; ++i)
     ids.push_back(cache.plan({.epoch = 0, .asks = {ask(0)}}, kStart, 42).session->id());
   std::ranges::sort(ids);
   EXPECT_EQ(std::ranges::adjacent_find(ids), ids.end());
+}
+
+TEST(FetchSessionBytes, sessions_keep_to_their_memory_and_unused_ones_make_room) {
+  FetchSessionCache cache(1'000, 3 * FetchSession::bytes_of_partition("t"));
+  const FetchSessionRequest two{.epoch = 0, .asks = {ask(0), ask(1)}};
+  EXPECT_NE(cache.plan(two, kStart, 1).session, nullptr);
+  EXPECT_EQ(cache.plan(two, kStart, 2).session, nullptr);
+  const MonoTime later = kStart + kFetchSessionEvictionAge;
+  ASSERT_NE(cache.plan(two, later, 3).session, nullptr);
+  const FetchPlan grown =
+      cache.plan({.session_id = 3, .epoch = 1, .asks = {ask(2), ask(3)}}, later, 4);
+  EXPECT_EQ(grown.session, nullptr);
+  EXPECT_EQ(grown.asks.size(), 4u);
 }
 
 }  // namespace

@@ -45,7 +45,7 @@ FrameFsm::Step FrameFsm::read_length() {
   std::int32_t length = 0;
   std::memcpy(&length, scratch_.data() + begin_, 4);
   length = std::byteswap(length);
-  problem_ = check(length);
+  problem_ = check_length(length);
   if (problem_ != FrameProblem::none) {
     state_ = State::failed;
     return {.what = Do::fail, .problem = problem_};
@@ -56,7 +56,7 @@ FrameFsm::Step FrameFsm::read_length() {
   return {.what = Do::reserve, .bytes = frame_bytes_};
 }
 
-FrameProblem FrameFsm::check(std::int32_t length) const {
+FrameProblem FrameFsm::check_length(std::int32_t length) const {
   if (length < 0) return FrameProblem::negative;
   if (static_cast<std::size_t>(length) < kFrameBytesMin) return FrameProblem::too_small;
   if (static_cast<std::size_t>(length) <= frame_bytes_max_) return FrameProblem::none;

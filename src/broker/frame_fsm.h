@@ -44,7 +44,7 @@ class FrameFsm {
   void received(std::size_t bytes);
   void provide(Buffer buffer);
 
-  /// After Do::reserve: the API key of the frame, if it has arrived with the length.
+  /// After Do::reserve, returns the frame's API key if it arrived together with the length.
   std::optional<std::int16_t> api_key() const;
 
   /// A frame has begun and is not complete: the peer owes bytes.
@@ -53,7 +53,7 @@ class FrameFsm {
  private:
   enum class State : unsigned char { length, memory, body, failed };
   Step read_length();
-  FrameProblem check(std::int32_t length) const;
+  FrameProblem check_length(std::int32_t length) const;
 
   std::size_t frame_bytes_max_;
   State state_ = State::length;

@@ -52,7 +52,7 @@ Outcome feed(FrameFsm& fsm, std::string_view stream, Piece piece) {
   }
 }
 
-TEST(FrameFsm, AnySplitGivesTheSameFrames) {
+TEST(FrameFsm, any_split_gives_the_same_frames) {
   std::vector<std::string> bodies = {std::string(8, 'a'),
                                      std::string(5000, 'b'),
                                      std::string(100, 'c'),
@@ -69,7 +69,7 @@ TEST(FrameFsm, AnySplitGivesTheSameFrames) {
   }
 }
 
-TEST(FrameFsm, RandomSplitsGiveTheSameFrames) {
+TEST(FrameFsm, random_splits_give_the_same_frames) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     rt::SeededRandom random(seed);
     std::string stream;
@@ -84,7 +84,7 @@ TEST(FrameFsm, RandomSplitsGiveTheSameFrames) {
   }
 }
 
-TEST(FrameFsm, ReservesNothingBeforeTheLengthIsChecked) {
+TEST(FrameFsm, reserves_nothing_before_the_length_is_checked) {
   struct Case {
     std::uint32_t length;
     FrameProblem problem;
@@ -102,13 +102,13 @@ TEST(FrameFsm, ReservesNothingBeforeTheLengthIsChecked) {
   }
 }
 
-TEST(FrameFsm, LimitIsInclusive) {
+TEST(FrameFsm, limit_is_inclusive) {
   FrameFsm fsm(1000);
   Outcome out = feed(fsm, framed(std::string(1000, 'x')), [] { return 100000u; });
   EXPECT_EQ(out.frames.size(), 1u);
 }
 
-TEST(FrameFsm, HalfFrameIsNoticed) {
+TEST(FrameFsm, half_frame_is_noticed) {
   FrameFsm fsm(1000);
   EXPECT_FALSE(fsm.inside_frame());
   feed(fsm, std::string_view("\0\0", 2), [] { return 1u; });

@@ -9,33 +9,33 @@
 
 namespace weir::broker {
 
-/// Bytes of a connection that has not shown a complete frame length yet; small requests share it.
+/// A connection reads into this much memory until it knows a frame's length.
 inline constexpr std::size_t kScratchBytes = 2048;
-/// api key, version and correlation id: no request is shorter.
+/// Every request has at least an API key, a version and a correlation id.
 inline constexpr std::size_t kFrameBytesMin = 8;
-/// `socket.request.max.bytes`.
+/// This is the default of `socket.request.max.bytes`.
 inline constexpr std::size_t kFrameBytesMaxDefault = 104'857'600;
 
-/// Requests of one connection that are read but not yet answered.
+/// A connection may have this many requests that are read but not yet answered.
 inline constexpr std::size_t kInFlightRequestsMax = 512;
-/// Bytes of those requests; one request alone may exceed it.
+/// The unanswered requests of a connection may take this much; a single one may take more.
 inline constexpr std::size_t kInFlightBytesMax = std::size_t{64} << 20;
-/// What counts as a small request for the share of the pool that Produce cannot fill.
+/// Requests up to this size may use the pool that Produce cannot fill.
 inline constexpr std::size_t kSmallRequestBytesMax = std::size_t{64} << 10;
-/// Requests of one connection that only read, served before the first of them is answered, and
-/// bytes of their answers; one answer alone may exceed it. Whoever pipelines hundreds of heavy
-/// requests, or reads no answer, must not hold memory or keep the lane from others.
+/// These limit the read-only requests that a connection serves ahead of its writer, and the size of
+/// their answers; a single answer may be larger. A client that pipelines hundreds of heavy
+/// requests, or reads no answer, must not take the memory or the lane from others.
 inline constexpr std::size_t kServedAheadMax = 8;
 inline constexpr std::size_t kUnwrittenBytesMax = std::size_t{1} << 20;
-/// Answers that may be much larger than their requests (answer_room.h): up to so many bytes are not
-/// counted, so many are built before others may run, and so long one waits for memory.
+/// AnswerRoom leaves the first bytes of an answer uncounted, lets other tasks run after each slice,
+/// and waits only briefly for memory.
 inline constexpr std::size_t kUncountedAnswerBytes = std::size_t{64} << 10;
 inline constexpr std::size_t kAnswerSliceBytes = std::size_t{256} << 10;
 inline constexpr Duration kAnswerRoomWaitMax = 1s;
-/// First guess of what the records of a batch take when decoded: a multiple of what was sent.
+/// The decoded size of a batch is first guessed as a multiple of its size on the wire.
 inline constexpr std::size_t kDecodedBytesMin = std::size_t{64} << 10;
 inline constexpr std::size_t kDecodedRatio = 8;
-/// Bytes and parts of one gathered write.
+/// Answers are gathered into one write up to these limits.
 inline constexpr std::size_t kWriteBatchBytesMax = std::size_t{8} << 20;
 inline constexpr std::size_t kWriteBatchPartsMax = 512;
 
@@ -52,36 +52,31 @@ inline constexpr Duration kReserveWaitMax = 60s;
 inline constexpr Duration kWriteStallMax = 60s;
 /// How often a lane looks at the deadlines of its connections.
 inline constexpr Duration kSweepInterval = 1s;
-/// After an accept failed because descriptors ran out.
+/// Accepting pauses this long when it fails or a limit on connections is reached.
 inline constexpr Duration kAcceptPause = 100ms;
 
-/// Bytes of client-chosen text that is kept per connection (names, versions).
+/// These limit the names and versions that a client reports about itself.
 inline constexpr std::size_t kClientTextBytesMax = 255;
 inline constexpr std::size_t kZoneBytesMax = 255;
 
-/// Names of client metrics subscriptions and groups that have configs.
+/// This limits the name of a group or metrics subscription that has configs.
 inline constexpr std::size_t kResourceNameBytesMax = 255;
-/// Topic names (Kafka's own bound).
-inline constexpr std::size_t kTopicNameBytesMax = 249;
-/// Topics of one Metadata request that may be created automatically.
+/// One Metadata request may create this many topics automatically.
 inline constexpr std::size_t kAutoCreateTopicsMax = 1000;
 
-/// Fetch sessions: partitions remembered over all sessions; a session beyond it is refused (the
-/// client then sends full requests).
+/// All fetch sessions together remember this many partitions. A client whose session does not fit
+/// sends full requests.
 inline constexpr std::size_t kFetchSessionPartitionsMax = 1'000'000;
 /// A session may be evicted for a bigger one only after it lived this long, and for any one after
 /// it was unused that long.
 inline constexpr Duration kFetchSessionEvictionAge = 120s;
 
-/// Topic settings that are kept parsed; the whole cache is dropped when it is full.
-inline constexpr std::size_t kTopicSettingsCachedMax = 100'000;
-/// Tries of a read-modify-write of configs that somebody else's change keeps refusing.
+/// A change of configs is tried this often while other changes keep getting in first.
 inline constexpr int kGuardTriesMax = 8;
-/// Length of a config value.
+/// A longer config value is refused.
 inline constexpr std::size_t kConfigValueBytesMax = 16'384;
 
-/// Client metrics (KIP-714): clients that are remembered, series of one and of all, numbers in one
-/// push, attributes of a number, bytes of a label and of a decompressed push.
+/// Clients choose which metrics they push (KIP-714), so every dimension of them has a limit.
 inline constexpr std::size_t kTelemetryClientsMax = 10'000;
 inline constexpr std::size_t kTelemetrySeriesPerClientMax = 500;
 inline constexpr std::size_t kTelemetrySeriesMax = 20'000;
@@ -89,11 +84,11 @@ inline constexpr std::size_t kTelemetryPointsMax = 10'000;
 inline constexpr std::size_t kTelemetryAttributesMax = 16;
 inline constexpr std::size_t kTelemetryLabelBytesMax = 128;
 inline constexpr std::size_t kTelemetryPlainBytesMax = std::size_t{8} << 20;
-/// Expressions of one subscription, and memory of one compiled expression.
+/// These limit the regular expressions of a subscription, and the memory of each compiled one.
 inline constexpr std::size_t kTelemetryMatchRulesMax = 16;
 inline constexpr std::size_t kTelemetryPatternBytesMax = std::size_t{256} << 10;
 
-/// Log lines about misbehaving peers: burst and refill of one lane.
+/// Each lane logs misbehaving peers through a token bucket of this size and rate.
 inline constexpr int kPeerLogBurst = 20;
 inline constexpr Duration kPeerLogRefill = 1s;
 

@@ -3,7 +3,7 @@
 namespace weir::broker {
 
 rt::Task<bool> SharedPool::reserve(rt::Loop& lane, std::size_t bytes, MonoTime deadline) {
-  // Who comes while others wait goes behind them, so a large request is not starved by small ones.
+  // A newcomer queues behind those that wait, so a large request is not starved by small ones.
   if (try_reserve(bytes)) co_return true;
   waiting_.fetch_add(1, std::memory_order_relaxed);
   co_await rt::resume_on(loop_);

@@ -1,16 +1,20 @@
-// MemoryBudget: how `--memory` is divided (docs/design.md, 15), and waiting for a share of it.
+// MemoryBudget: how `--memory` is divided (docs/adr/0005), and waiting for a share of it.
 //
-// in: request frames, from the length word until the last slice of them is gone; 3 % more are kept
-// for small requests that are no Produce, so that heartbeats, fetches and admin requests pass while
-// producers wait. flush: batches waiting for an upload. cache: segments and blocks for readers.
-// out: answers until they are written. decode: records of produced batches where a topic demands
-// that they are looked into; a small batch may unfold a thousandfold. What is left, 7 %, is for
-// state and sessions.
+//   in        Request frames, from the length word until the last slice of them is gone.
+//   in_small  Small requests other than Produce, so that heartbeats pass while producers wait.
+//   work      Decoded requests, and what is built for each of their items.
+//   decode    Records of produced batches that a topic's configs make the broker inspect. A small
+//             batch may unfold a thousandfold.
+//   flush     Produced batches that were compressed anew, until they are committed.
+//   cache     All records that readers hold.
+//   out       Answers, until they are written.
 //
 // Outlives every Buffer that was made of its pools, also those that the engine still holds; so
 // `app` owns it and destroys it last.
+// Tests: server_test.cc.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
 
@@ -29,15 +33,16 @@ class SharedPool {
       : pool_(std::move(name), bytes_max), loop_(gate_loop), gate_(gate_loop, pool_) {}
 
   MemoryPool& pool() { return pool_; }
-  /// Takes `bytes` if they fit and nobody waits. From any thread.
+  /// Takes `bytes` if they fit and nobody waits. Any thread may call this.
   bool try_reserve(std::size_t bytes) {
     return waiting_.load(std::memory_order_relaxed) == 0 && pool_.try_reserve(bytes);
   }
-  /// Called on, and resumes on, `lane`. False at `deadline`: then nothing is taken.
+  /// Waits for the bytes, starting and resuming on `lane`. At the deadline it returns false and has
+  /// taken nothing.
   rt::Task<bool> reserve(rt::Loop& lane, std::size_t bytes, MonoTime deadline);
   std::size_t waiting() const { return waiting_.load(std::memory_order_relaxed); }
 
-  /// On the gate's loop: nobody waits any longer; all later calls answer false.
+  /// Makes all present and later waits fail. Call it on the gate's loop.
   void stop() { gate_.stop(); }
 
  private:
@@ -55,7 +60,9 @@ class MemoryBudget {
         flush("flush", bytes / 100 * 20),
         cache("cache", bytes / 100 * 30),
         out("out", bytes / 100 * 10, gate_loop),
-        decode("decode", bytes / 100 * 8, gate_loop) {}
+        decode("decode", bytes / 100 * 8, gate_loop),
+        work("work", bytes / 100 * 8, gate_loop),
+        bytes_(bytes) {}
 
   SharedPool in;
   MemoryPool in_small;
@@ -63,13 +70,35 @@ class MemoryBudget {
   MemoryPool cache;
   SharedPool out;
   SharedPool decode;
+  SharedPool work;
 
-  /// On the gate's loop, for a stop in a hurry: whoever waits for memory gives up.
+  std::size_t bytes() const { return bytes_; }
+  std::size_t fetch_session_bytes() const { return bytes_ / 100 * 2; }
+  /// One request may take half of the memory, encoded or decoded. A broker has at least 64 MiB.
+  std::size_t request_bytes_max() const { return std::max(bytes_ / 2, std::size_t{32} << 20); }
+  /// Whatever may hold *work* for long keeps to less than half of it, so that any request gets its
+  /// turn.
+  bool work_is_crowded() {
+    return work.waiting() > 0 || work.pool().used() > work.pool().bytes_max() / 16 * 7;
+  }
+
+  /// Records that a client got no memory because others held it. Any thread may call this.
+  void note_shortage(MonoTime now) { shortage_.store(now, std::memory_order_relaxed); }
+  bool shortage_since(MonoTime since) const {
+    return shortage_.load(std::memory_order_relaxed) >= since;
+  }
+
+  /// Makes every wait for memory fail, for a quick stop. Call it on the gate's loop.
   void stop() {
     in.stop();
     out.stop();
     decode.stop();
+    work.stop();
   }
+
+ private:
+  std::size_t bytes_;
+  std::atomic<MonoTime> shortage_{MonoTime::min()};
 };
 
 }  // namespace weir::broker

@@ -1,6 +1,7 @@
 // PeerLog: log lines that a misbehaving peer causes, at a bounded rate.
 //
-// A token bucket per lane; what it swallows is counted and told with the next line that passes.
+// Each lane has a token bucket. Dropped lines are counted, and the next line reports their number.
+// Tests: server_test.cc.
 #pragma once
 
 #include <string_view>
@@ -16,7 +17,7 @@ class PeerLog {
  public:
   explicit PeerLog(Logger& log) : log_(log) {}
 
-  /// One line about a connection that is closed for cause.
+  /// Logs why the broker closed a connection.
   void closed(MonoTime now, const rt::Endpoint& peer, std::string_view listener,
               std::string_view why) {
     if (!allow(now)) {

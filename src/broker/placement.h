@@ -1,18 +1,18 @@
 // Placement: who leads what, as one client sees it.
 //
-// A leader is a hint that keeps a client's traffic in its zone (docs/design.md, 12): the
-// partition's rendezvous winner among the live brokers of the client's zone. Every broker serves
-// every partition. A Placement is a short-lived view on the engine's loop, gone before the next
-// suspension.
+// Every broker serves every partition. A leader is only a hint that keeps a client's traffic in its
+// zone (api/preferred_broker.h). A Placement is a view on the engine's loop and must not be kept
+// across a suspension.
+// Tests: handlers/metadata_test.cc.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "api/catalog.h"
 #include "api/engine.h"
-#include "broker/kafka_error.h"
-#include "state/catalog.h"
+#include "broker/error_map.h"
 
 namespace weir::broker {
 
@@ -24,37 +24,42 @@ struct VisibleBroker {
   std::optional<std::string> rack;
 };
 
+/// The length of a list of replicas. It is bounded because each partition of an answer has two.
+std::size_t replicas_listed(std::int16_t factor);
+
 class Placement {
  public:
   /// `listener` is that of the client's connection.
-  Placement(const engine::Engine& engine, std::string_view listener,
+  Placement(const api::Engine& engine, std::string_view listener,
             const std::optional<std::string>& zone);
 
-  /// False before this broker is registered: then nobody can be named.
+  /// Whether any broker is registered; until then no leader or coordinator can be named.
   bool known() const { return !brokers().empty(); }
-  /// By node id. With a shared identity, one.
+  /// Whether all brokers appear as one, behind one address.
+  bool shared() const { return shared_self() != nullptr; }
+  /// Lists the brokers by node id, or only this one if all share an identity.
   std::vector<VisibleBroker> visible() const;
   std::optional<VisibleBroker> find(NodeId node) const;
 
-  NodeId leader(state::PartitionRef at) const;
+  NodeId leader(api::PartitionRef at) const;
   LeaderEpoch epoch() const { return engine_.catalog().placement_epoch(); }
-  /// `factor` nodes, the leader first; they repeat where there are fewer live brokers, so that the
-  /// replication factor that was asked for is what tools report.
+  /// Lists the replicas, the leader first. Nodes repeat if there are too few live brokers, so that
+  /// tools report the replication factor that was asked for.
   std::vector<std::int32_t> replicas(NodeId leader, std::int16_t factor) const;
-  /// Which broker coordinates a group or transactional id: the same answer on every broker.
+  /// Returns the coordinator of a group or transactional id; all brokers name the same one.
   NodeId coordinator(std::string_view key) const;
 
-  /// Judges the leader epoch that a client knows: none, fenced_leader_epoch, or
-  /// unknown_leader_epoch, which may be said only after a barrier.
-  KafkaError check_epoch(state::PartitionRef at, std::int32_t client_epoch) const;
+  /// Checks the leader epoch that a client knows. Returns none, fenced_leader_epoch or
+  /// unknown_leader_epoch; the last may be sent only after a barrier.
+  KafkaError check_epoch(api::PartitionRef at, std::int32_t client_epoch) const;
 
  private:
-  const std::vector<state::BrokerInfo>& brokers() const { return engine_.catalog().brokers(); }
-  VisibleBroker visible(const state::BrokerInfo& broker) const;
-  /// This broker's own entry, if all brokers appear as one.
-  const state::BrokerInfo* shared_self() const;
+  const std::vector<api::BrokerInfo>& brokers() const { return engine_.catalog().brokers(); }
+  VisibleBroker visible(const api::BrokerInfo& broker) const;
+  /// Returns this broker's entry if all brokers appear as one, and otherwise null.
+  const api::BrokerInfo* shared_self() const;
 
-  const engine::Engine& engine_;
+  const api::Engine& engine_;
   std::string_view listener_;
   const std::optional<std::string>& zone_;
 };

@@ -1,12 +1,12 @@
 #include "broker/refusal_text.h"
 
-#include "state/limits.h"
+#include "api/limits.h"
 
 namespace weir::broker {
 namespace {
 
-std::string group_refusal_text(state::Refusal refusal) {
-  using R = state::Refusal;
+std::string group_refusal_text(api::Refusal refusal) {
+  using R = api::Refusal;
   switch (refusal) {
     case R::group_not_found: return "There is no such group; list the groups to see what there is.";
     case R::unknown_member:
@@ -45,8 +45,8 @@ std::string group_refusal_text(state::Refusal refusal) {
 
 }  // namespace
 
-std::string refusal_text(state::Refusal refusal) {
-  using R = state::Refusal;
+std::string refusal_text(api::Refusal refusal) {
+  using R = api::Refusal;
   switch (refusal) {
     case R::none: return "";
     case R::malformed:
@@ -68,7 +68,7 @@ std::string refusal_text(state::Refusal refusal) {
              "apart; choose another name.";
     case R::invalid_partitions:
       return "A topic has at least one partition, never fewer than before, and at most " +
-             std::to_string(state::kPartitionsPerTopicMax) +
+             std::to_string(api::kPartitionsPerTopicMax) +
              "; describe the topic, and ask for more than it has.";
     case R::guard_mismatch:
       return "Somebody else changed it at the same time; read it again, then try again.";

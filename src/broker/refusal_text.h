@@ -4,10 +4,10 @@
 
 #include <string>
 
-#include "state/refusal.h"
+#include "api/refusal.h"
 
 namespace weir::broker {
 
-std::string refusal_text(state::Refusal refusal);
+std::string refusal_text(api::Refusal refusal);
 
 }  // namespace weir::broker

@@ -5,16 +5,16 @@
 namespace weir::broker {
 namespace {
 
-TEST(RefusalText, EveryRefusalHasASentenceAndNoneIsABareName) {
-  EXPECT_EQ(refusal_text(state::Refusal::none), "");
-  for (int i = 1; i <= static_cast<int>(state::Refusal::limit_reached); ++i) {
-    auto refusal = static_cast<state::Refusal>(i);
+TEST(RefusalText, every_refusal_has_a_sentence_and_none_is_a_bare_name) {
+  EXPECT_EQ(refusal_text(api::Refusal::none), "");
+  for (int i = 1; i <= static_cast<int>(api::Refusal::limit_reached); ++i) {
+    auto refusal = static_cast<api::Refusal>(i);
     std::string text = refusal_text(refusal);
-    SCOPED_TRACE(state::to_string(refusal));
+    SCOPED_TRACE(api::to_string(refusal));
     EXPECT_GT(text.size(), 40u) << text;
     EXPECT_TRUE(text.ends_with('.')) << text;
     EXPECT_EQ(text.find("does not know"), std::string::npos);
-    EXPECT_EQ(text.find(std::string(state::to_string(refusal)) + "."), std::string::npos);
+    EXPECT_EQ(text.find(std::string(api::to_string(refusal)) + "."), std::string::npos);
   }
 }
 

@@ -1,4 +1,5 @@
 // Reply: how a handler ends a request.
+// Tests: server_test.cc.
 #pragma once
 
 #include <string>
@@ -13,7 +14,7 @@ namespace weir::broker {
 class PoolHold {
  public:
   PoolHold() = default;
-  /// `bytes` of `pool` are reserved already.
+  /// Takes over bytes that the caller has reserved in `pool`.
   PoolHold(MemoryPool& pool, std::size_t bytes) : pool_(&pool), bytes_(bytes) {}
   PoolHold(PoolHold&& other) noexcept
       : pool_(std::exchange(other.pool_, nullptr)), bytes_(std::exchange(other.bytes_, 0)) {}
@@ -23,7 +24,8 @@ class PoolHold {
     return *this;
   }
   bool empty() const { return pool_ == nullptr; }
-  /// `bytes` more, reserved already of the one pool that this is of.
+  std::size_t bytes() const { return bytes_; }
+  /// Takes over more reserved bytes. All bytes of one hold must come from the same pool.
   void add(MemoryPool& pool, std::size_t bytes) {
     pool_ = &pool;
     bytes_ += bytes;
@@ -41,13 +43,13 @@ struct Reply {
   enum class Kind : unsigned char {
     frame,   // `frame` is written in its turn
     silent,  // acks=0: nothing is written
-    close,   // after what is before it: the connection is closed, with `why` as its log line
+    close,   // the connection closes after the earlier answers, and logs `why`
   };
   Kind kind = Kind::silent;
-  /// Length word, response header and body.
+  /// The frame consists of the length word, the response header and the body.
   BytesChain frame;
   std::string why;
-  /// What the frame costs of the pool *out*, until it is written.
+  /// The frame holds this share of the pool *out* until it is written.
   PoolHold hold;
 
   static Reply of(BytesChain bytes) { return {.kind = Kind::frame, .frame = std::move(bytes)}; }

@@ -2,6 +2,7 @@
 //
 // Made by the connection when a frame has arrived; lives until the request is answered. The
 // connection it refers to outlives it. `version` is one that the handler's table row serves.
+// Tests: server_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,8 @@
 
 #include "base/metrics.h"
 #include "base/time.h"
-#include "broker/kafka_error.h"
+#include "broker/error_map.h"
+#include "broker/reply.h"
 #include "rt/loop.h"
 #include "rt/stream.h"
 #include "rt/turnstile.h"
@@ -22,25 +24,35 @@ struct ConnectionInfo {
   std::uint64_t number = 0;
   std::string listener;
   rt::Endpoint peer;
-  /// Where it is read, decoded and answered.
+  /// Requests are read, decoded and answered on this loop.
   rt::Loop* lane = nullptr;
-  /// From ApiVersions 3+ (KIP-511); written and read on the lane.
+  /// The client names its software in ApiVersions 3+ (KIP-511). Only the lane uses these.
   std::string software_name;
   std::string software_version;
   /// Set on the engine's loop when nobody will read answers any more; ends parked fetches.
   bool cancelled = false;
-  /// Keeps produce requests in the order of their arrival; used on the engine's loop.
-  Turnstile produce_order;
+  /// Overlapping changes are queued at the engine in this order. A handler takes its ticket before
+  /// it first suspends on the engine's loop, which requests reach in the order of their arrival.
+  rt::Turnstile queue_order;
+  /// Tickets of this line are kept to the end of a handler, so whoever has the turn sees the
+  /// effects of all before it. It is used on the engine's loop.
+  rt::Turnstile effect_order;
+  /// Keeps requests behind one that waits for memory to be decoded; used on the lane.
+  rt::Turnstile decode_order;
 
-  explicit ConnectionInfo(rt::Loop& engine_loop) : produce_order(engine_loop) {}
+  ConnectionInfo(rt::Loop& engine_loop, rt::Loop* own_lane)
+      : lane(own_lane),
+        queue_order(engine_loop),
+        effect_order(engine_loop),
+        decode_order(*own_lane) {}
 };
 
-/// What is counted and timed of one API.
+/// The counters and timers of one API.
 struct ApiMetrics {
   Counter* requests = nullptr;
-  /// Items (topics, partitions, …) that were answered with an error.
+  /// Counts the items, such as topics or partitions, that were answered with an error.
   Counter* errors = nullptr;
-  /// First byte of the frame → whole frame; → answer ready; → answer written.
+  /// These measure from a frame's first byte until it is read, handled and answered.
   Histogram* received = nullptr;
   Histogram* handled = nullptr;
   Histogram* answered = nullptr;
@@ -55,14 +67,14 @@ struct RequestContext {
   std::int16_t version = 0;
   std::int32_t correlation_id = 0;
   std::optional<std::string> client_id;
-  /// Hint of the client id; a fetch may know the zone better (`rack_id`).
+  /// The zone comes from the client id; a fetch may know it better from its `rack_id`.
   std::optional<std::string> zone;
   MonoTime arrived;
-  /// Ticket for `connection.produce_order`; only Produce has one.
-  std::uint64_t ticket = 0;
+  /// The request holds this share of the pool *work* (request_room.h).
+  PoolHold work;
 
-  /// The code for an answer; counts errors.
-  std::int16_t tell(KafkaError error) const {
+  /// Returns the number that goes into an answer, and counts it if it is an error.
+  std::int16_t code_of(KafkaError error) const {
     if (error != KafkaError::none) metrics.errors->add();
     return code(error);
   }

@@ -15,8 +15,7 @@ serial::Writer::Placeholder begin_response(serial::Writer& writer, const Request
   return frame;
 }
 
-Reply end_response(serial::Writer& writer, serial::Writer::Placeholder frame,
-                   const RequestContext&) {
+Reply end_response(serial::Writer& writer, serial::Writer::Placeholder frame) {
   if (writer.ok()) writer.end_frame(frame);
   Result<BytesChain> bytes = writer.finish();
   // A value that the version cannot carry (an over-long name in an old state, say) is our fault,

@@ -1,5 +1,6 @@
 // serve<>: the frame of every handler: decode on the lane, handle on the engine's loop, encode on
 // the lane.
+// Tests: those of the handlers.
 #pragma once
 
 #include <string>
@@ -10,6 +11,7 @@
 #include "broker/broker.h"
 #include "broker/reply.h"
 #include "broker/request_context.h"
+#include "broker/request_room.h"
 #include "rt/loop.h"
 #include "rt/task.h"
 #include "serial/reader.h"
@@ -19,23 +21,14 @@ namespace weir::broker {
 
 /// Begins a response frame and writes its header; `end_response` completes it.
 serial::Writer::Placeholder begin_response(serial::Writer& writer, const RequestContext& context);
-Reply end_response(serial::Writer& writer, serial::Writer::Placeholder frame,
-                   const RequestContext& context);
+Reply end_response(serial::Writer& writer, serial::Writer::Placeholder frame);
 
 template <class Response>
 Reply encode_reply(const Response& response, const RequestContext& context) {
   serial::Writer writer;
   serial::Writer::Placeholder frame = begin_response(writer, context);
   encode(response, writer, context.version);
-  return end_response(writer, std::move(frame), context);
-}
-
-/// The request is gone from memory when this returns, but for the slices that `out` keeps.
-template <class Request>
-Result<void> decode_request(Request& out, SharedBytes body, std::int16_t version) {
-  serial::Reader reader(std::move(body));
-  if (!decode(out, reader, version)) return std::unexpected(reader.error());
-  return {};
+  return end_response(writer, std::move(frame));
 }
 
 inline Reply undecodable(const Error& error) {
@@ -47,7 +40,7 @@ template <class Request, class Response,
           rt::Task<Response> (*Handle)(Broker&, const RequestContext&, Request)>
 rt::Task<Reply> serve(Broker& broker, RequestContext& context, SharedBytes body) {
   Request request;
-  if (auto decoded = decode_request(request, std::move(body), context.version); !decoded)
+  if (auto decoded = co_await decode_request(broker, context, std::move(body), request); !decoded)
     co_return undecodable(decoded.error());
   co_await rt::resume_on(broker.loop());
   Response response = co_await Handle(broker, context, std::move(request));
@@ -55,12 +48,12 @@ rt::Task<Reply> serve(Broker& broker, RequestContext& context, SharedBytes body)
   co_return encode_reply(response, context);
 }
 
-/// As `serve`, for answers that may be much larger than their requests.
+/// Works like `serve`, and gives the handler an AnswerRoom for an answer that may be very large.
 template <class Request, class Response,
           rt::Task<Response> (*Handle)(Broker&, const RequestContext&, Request, AnswerRoom&)>
 rt::Task<Reply> serve_large(Broker& broker, RequestContext& context, SharedBytes body) {
   Request request;
-  if (auto decoded = decode_request(request, std::move(body), context.version); !decoded)
+  if (auto decoded = co_await decode_request(broker, context, std::move(body), request); !decoded)
     co_return undecodable(decoded.error());
   AnswerRoom room(broker, context);
   co_await rt::resume_on(broker.loop());

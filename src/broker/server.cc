@@ -41,17 +41,27 @@ Server::~Server() { ENSURE(!started_ || stopping_); }
 void Server::start() {
   started_ = true;
   for (BoundListener& from : listeners_) accepting_.spawn(accept_loop(&from));
-  for (std::unique_ptr<Lane>& lane : lanes_) accepting_.spawn(sweep(lane.get()));
+  for (std::unique_ptr<Lane>& lane : lanes_) accepting_.spawn(watch_deadlines(lane.get()));
+}
+
+rt::Task<void> Server::wait_for_quota() {
+  rt::Loop& home = lanes_.front()->shared.loop;
+  while (!stopping_) {
+    // The limits are not read anew for each connection, because the engine's loop may be busy.
+    if (home.now() >= limits_stale_at_) {
+      co_await rt::resume_on(broker_.loop());
+      quota_.set_limits(with_dynamic_limits(options_, broker_.config_sources()));
+      co_await rt::resume_on(home);
+      limits_stale_at_ = home.now() + kAcceptPause;
+    }
+    if (!quota_.must_wait(home.now())) co_return;
+    co_await rt::sleep_for(home, kAcceptPause);
+  }
 }
 
 rt::Task<void> Server::accept_loop(BoundListener* from) {
   rt::Loop& home = lanes_.front()->shared.loop;
   while (!stopping_) {
-    if (quota_.full()) {
-      // As Kafka does: who is too many waits in the system's queue.
-      co_await rt::sleep_for(home, kAcceptPause);
-      continue;
-    }
     Lane* lane = lanes_[next_lane_++ % lanes_.size()].get();
     auto stream = co_await from->listener->accept(lane->shared.loop);
     co_await rt::resume_on(home);
@@ -62,11 +72,14 @@ rt::Task<void> Server::accept_loop(BoundListener* from) {
       co_await rt::sleep_for(home, kAcceptPause);
       continue;
     }
-    const bool taken = quota_.take((*stream)->peer().host);
+    // Like Kafka, we let an excess client wait, and leave later ones in the kernel's accept queue.
+    co_await wait_for_quota();
+    const std::string_view refusal = quota_.take((*stream)->peer().host, home.now());
+    const bool taken = refusal.empty();
     (taken ? metrics_.accepted : metrics_.rejected).add();
-    // It goes by way of the lane, which may be busy. Who is let in is not waited for, and the quota
-    // bounds how many there are; of those that are not, one at a time is closed.
-    rt::Task<void> placed = place(std::move(*stream), from->name, lane, taken);
+    // The lane may be busy, so we do not wait for it to take an admitted connection; the quota
+    // bounds those. Nothing bounds refused connections, so they are closed one at a time.
+    rt::Task<void> placed = hand_to_lane(std::move(*stream), from->name, lane, refusal);
     if (taken)
       accepting_.spawn(std::move(placed));
     else
@@ -74,14 +87,13 @@ rt::Task<void> Server::accept_loop(BoundListener* from) {
   }
 }
 
-rt::Task<void> Server::place(std::unique_ptr<rt::Stream> stream, std::string listener, Lane* lane,
-                             bool taken) {
+rt::Task<void> Server::hand_to_lane(std::unique_ptr<rt::Stream> stream, std::string listener,
+                                    Lane* lane, std::string_view refusal) {
   rt::Loop& home = lanes_.front()->shared.loop;
   const std::uint64_t number = next_number_++;
   co_await rt::resume_on(lane->shared.loop);
-  if (!taken) {
-    lane->peer_log.closed(lane->shared.loop.now(), stream->peer(), listener,
-                          "too many connections from this address");
+  if (!refusal.empty()) {
+    lane->peer_log.closed(lane->shared.loop.now(), stream->peer(), listener, refusal);
     stream->close();
     stream.reset();
   } else if (lane->draining) {
@@ -108,7 +120,7 @@ rt::Task<void> Server::run_connection(Lane* lane, std::unique_ptr<rt::Stream> st
   lane->changed.notify_all();
 }
 
-rt::Task<void> Server::sweep(Lane* lane) {
+rt::Task<void> Server::watch_deadlines(Lane* lane) {
   rt::Loop& loop = lane->shared.loop;
   co_await rt::resume_on(loop);
   while (!lane->draining) {
@@ -119,7 +131,7 @@ rt::Task<void> Server::sweep(Lane* lane) {
     const MonoTime next = loop.now() + kSweepInterval;
     while (!lane->draining && loop.now() < next) co_await lane->changed.wait_until(next);
     // A check may close a connection; it leaves the list later, on the loop.
-    for (Connection& connection : lane->connections) connection.check(loop.now());
+    for (Connection& connection : lane->connections) connection.enforce_deadlines(loop.now());
   }
   co_await rt::resume_on(lanes_.front()->shared.loop);
 }
@@ -144,9 +156,12 @@ rt::Task<void> Server::drain(MonoTime deadline) {
 rt::Task<void> Server::drain_lane(Lane* lane, MonoTime deadline) {
   rt::Loop& loop = lane->shared.loop;
   co_await rt::resume_on(loop);
-  const auto asked = [lane] { return std::ranges::any_of(lane->connections, &Connection::heard); };
-  while (asked() && loop.now() < deadline) co_await lane->changed.wait_until(deadline);
-  if (asked()) broker_.log().warn("drain_incomplete", {{"connections", lane->connections.size()}});
+  const auto has_clients = [lane] {
+    return std::ranges::any_of(lane->connections, &Connection::peer_has_sent);
+  };
+  while (has_clients() && loop.now() < deadline) co_await lane->changed.wait_until(deadline);
+  if (has_clients())
+    broker_.log().warn("drain_incomplete", {{"connections", lane->connections.size()}});
   for (Connection& connection : lane->connections) connection.close();
   co_await lane->scope.join();
 }

@@ -19,7 +19,7 @@
 namespace weir::broker {
 
 struct ListenerOptions {
-  /// What `--listen NAME=…` calls it; brokers register their endpoints under it.
+  /// The name comes from `--listen NAME=…`; brokers register their endpoints under it.
   std::string name;
   rt::Endpoint at;
 };
@@ -67,12 +67,14 @@ class Server {
   };
 
   rt::Task<void> accept_loop(BoundListener* from);
-  rt::Task<void> place(std::unique_ptr<rt::Stream> stream, std::string listener, Lane* lane,
-                       bool taken);
+  /// Waits until the current limits admit another connection, or the server stops.
+  rt::Task<void> wait_for_quota();
+  rt::Task<void> hand_to_lane(std::unique_ptr<rt::Stream> stream, std::string listener, Lane* lane,
+                              std::string_view refusal);
   rt::Task<void> run_connection(Lane* lane, std::unique_ptr<rt::Stream> stream,
                                 std::string listener, std::uint64_t number);
-  /// Looks at the deadlines of a lane's connections, once a second while there are any.
-  rt::Task<void> sweep(Lane* lane);
+  /// Enforces the deadlines of a lane's connections once a second.
+  rt::Task<void> watch_deadlines(Lane* lane);
   rt::Task<void> drain_lane(Lane* lane, MonoTime deadline);
 
   Broker& broker_;
@@ -83,6 +85,7 @@ class Server {
   std::vector<BoundListener> listeners_;
   std::size_t next_lane_ = 0;
   std::uint64_t next_number_ = 1;
+  MonoTime limits_stale_at_{};
   bool stopping_ = false;
   bool started_ = false;
   rt::Scope accepting_;

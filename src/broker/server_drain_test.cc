@@ -24,7 +24,7 @@ std::vector<std::int32_t> receive(RawClient& client, int count) {
   return out;
 }
 
-TEST(Drain, FinishesWhatWasReadThenCloses) {
+TEST(Drain, finishes_what_was_read_then_closes) {
   Rig rig(echo_table(), {.lanes = 2});
   auto client = rig.connect();
   client.send(echo_request(kRead, 3000, 1) + echo_request(kRead, 0, 2));
@@ -36,7 +36,7 @@ TEST(Drain, FinishesWhatWasReadThenCloses) {
   EXPECT_TRUE(late.closes(10s));
 }
 
-TEST(Drain, EndsAtItsDeadline) {
+TEST(Drain, ends_at_its_deadline) {
   Rig rig(echo_table());
   auto client = rig.connect();
   client.send(echo_request(kRead, 30000, 1));
@@ -46,7 +46,7 @@ TEST(Drain, EndsAtItsDeadline) {
   EXPECT_TRUE(client.closes(1s));
 }
 
-TEST(Drain, IdleConnectionsCloseAtOnce) {
+TEST(Drain, idle_connections_close_at_once) {
   Rig rig(echo_table());
   auto client = rig.connect();
   rig.world.run_for(1s);
@@ -55,7 +55,7 @@ TEST(Drain, IdleConnectionsCloseAtOnce) {
   EXPECT_LT(rig.world.now() - start, 1s);
 }
 
-TEST(Drain, ConnectionsThatNeverAskedStayUntilAllIsAnswered) {
+TEST(Drain, connections_that_never_asked_stay_until_all_is_answered) {
   Rig rig(echo_table());
   auto silent = rig.connect("watcher");
   auto late = rig.connect("late");

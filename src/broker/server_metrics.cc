@@ -25,8 +25,9 @@ ApiMetrics api_metrics(Metrics& registry, std::string_view name) {
 ServerMetrics::ServerMetrics(Metrics& registry, const HandlerTable& table)
     : connections(registry.gauge("weir_connections", "Open client connections")),
       accepted(registry.counter("weir_connections_accepted_total", "Connections accepted")),
-      rejected(registry.counter("weir_connections_rejected_total",
-                                "Connections turned away by a limit per address")),
+      rejected(
+          registry.counter("weir_connections_rejected_total",
+                           "Connections turned away by a limit per address or of the process")),
       closed_for_cause(registry.counter("weir_connections_closed_for_cause_total",
                                         "Connections closed because of what the peer did")),
       bytes_in(registry.counter("weir_network_received_bytes_total", "Bytes read from clients")),

@@ -1,4 +1,5 @@
 // What the connections of a broker count. One object per Server; the registry outlives it.
+// Tests: server_test.cc.
 #pragma once
 
 #include <map>
@@ -18,9 +19,9 @@ class ServerMetrics {
 
   Gauge& connections;
   Counter& accepted;
-  /// Connections turned away by max.connections.per.ip.
+  /// Counts connections that were turned away by a limit.
   Counter& rejected;
-  /// Connections closed for cause (bad input, time-outs, stalls).
+  /// Counts connections that were closed for bad input, a time-out or a stall.
   Counter& closed_for_cause;
   Counter& bytes_in;
   Counter& bytes_out;

@@ -27,7 +27,7 @@ rt::Task<Reply> large_answer(Broker& broker, RequestContext& context, SharedByte
   serial::Writer writer;
   auto frame = begin_response(writer, context);
   writer.raw(as_bytes(std::string(1u << 20, 'x')));
-  co_return end_response(writer, std::move(frame), context);
+  co_return end_response(writer, std::move(frame));
 }
 
 rt::Task<void> send_and_never_read(rt::sim::SimNode& node, std::uint16_t port, std::string bytes) {
@@ -40,7 +40,7 @@ rt::Task<void> send_and_never_read(rt::sim::SimNode& node, std::uint16_t port, s
   co_await rt::sleep_for(node.loop(), 600s);
 }
 
-TEST(Limits, APeerThatDoesNotReadItsAnswersHoldsLittleAndNotForLong) {
+TEST(Limits, a_peer_that_does_not_read_its_answers_holds_little_and_not_for_long) {
   static constexpr HandlerRow kRows[] = {{kRead, Order::reads, large_answer},
                                          {kWrite, Order::writes, testing::echo}};
   static constexpr HandlerTable kTable{.rows = kRows,

@@ -42,7 +42,7 @@ int place(const Rig& rig, const std::string& line) {
 class Lanes : public ::testing::TestWithParam<int> {};
 INSTANTIATE_TEST_SUITE_P(Server, Lanes, ::testing::Values(0, 1, 3));
 
-TEST_P(Lanes, AnswersKeepTheOrderOfRequestsWhateverIsReadyFirst) {
+TEST_P(Lanes, answers_keep_the_order_of_requests_whatever_is_ready_first) {
   Rig rig(echo_table(), {.lanes = GetParam()});
   auto client = rig.connect();
   std::string all;
@@ -53,7 +53,7 @@ TEST_P(Lanes, AnswersKeepTheOrderOfRequestsWhateverIsReadyFirst) {
   EXPECT_EQ(receive(client, 100), want);
 }
 
-TEST_P(Lanes, ReadingGoesOnWhileAnEarlierRequestWaits) {
+TEST_P(Lanes, reading_goes_on_while_an_earlier_request_waits) {
   Rig rig(echo_table(), {.lanes = GetParam()});
   auto client = rig.connect();
   client.send(echo_request(kRead, 5000, 1) + echo_request(kRead, 0, 2));
@@ -62,7 +62,7 @@ TEST_P(Lanes, ReadingGoesOnWhileAnEarlierRequestWaits) {
   EXPECT_EQ(receive(client, 2), (std::vector{1, 2}));
 }
 
-TEST_P(Lanes, ManyClientsAreServedAtOnce) {
+TEST_P(Lanes, many_clients_are_served_at_once) {
   Rig rig(echo_table(), {.lanes = GetParam()});
   std::vector<RawClient> clients;
   clients.reserve(20);
@@ -74,7 +74,7 @@ TEST_P(Lanes, ManyClientsAreServedAtOnce) {
   EXPECT_LT(rig.world.now() - start, 2s);
 }
 
-TEST(Order, WritesWaitForAppendsAndOtherWritesButNotForReads) {
+TEST(Order, writes_wait_for_appends_and_other_writes_but_not_for_reads) {
   Rig rig(echo_table());
   auto client = rig.connect();
   client.send(echo_request(kRead, 900, 1) + echo_request(kAppend, 100, 2) +
@@ -85,7 +85,7 @@ TEST(Order, WritesWaitForAppendsAndOtherWritesButNotForReads) {
   EXPECT_LT(place(rig, "end n=4"), place(rig, "end n=1"));
 }
 
-TEST(Order, ReadsAndAppendsWaitForEarlierWrites) {
+TEST(Order, reads_and_appends_wait_for_earlier_writes) {
   Rig rig(echo_table());
   auto client = rig.connect();
   client.send(echo_request(kWrite, 100, 1) + echo_request(kRead, 0, 2) +
@@ -95,7 +95,7 @@ TEST(Order, ReadsAndAppendsWaitForEarlierWrites) {
   EXPECT_LT(place(rig, "end n=1"), place(rig, "begin n=3"));
 }
 
-TEST(Order, RequestsOfOneApiOverlapAndBeginInOrder) {
+TEST(Order, requests_of_one_api_overlap_and_begin_in_order) {
   Rig rig(echo_table());
   auto client = rig.connect();
   std::string all = echo_request(kWrite, 50, 0);
@@ -110,14 +110,14 @@ TEST(Order, RequestsOfOneApiOverlapAndBeginInOrder) {
   EXPECT_LT(place(rig, "begin n=20"), place(rig, "end n=11"));
 }
 
-TEST(Order, SilentRequestsTakeTheirTurnWithoutBytes) {
+TEST(Order, silent_requests_take_their_turn_without_bytes) {
   Rig rig(echo_table());
   auto client = rig.connect();
   client.send(echo_request(kRead, 0, 1) + echo_request(kRead, 10, -5) + echo_request(kRead, 0, 2));
   EXPECT_EQ(receive(client, 2), (std::vector{1, 2}));
 }
 
-TEST(BadInput, UnknownApiKeyClosesWithOneLineAfterEarlierAnswers) {
+TEST(BadInput, unknown_api_key_closes_with_one_line_after_earlier_answers) {
   Rig rig(echo_table());
   auto client = rig.connect();
   client.send(echo_request(kRead, 200, 1) + echo_request(999, 0, 2) + echo_request(kRead, 0, 3));
@@ -127,7 +127,7 @@ TEST(BadInput, UnknownApiKeyClosesWithOneLineAfterEarlierAnswers) {
   EXPECT_EQ(rig.log.count("unknown api key 999"), 1u);
 }
 
-TEST(BadInput, ABodyThatDoesNotDecodeCloses) {
+TEST(BadInput, a_body_that_does_not_decode_closes) {
   Rig rig(echo_table());
   auto client = rig.connect();
   std::string cut = echo_request(kRead, 0, 1);
@@ -138,7 +138,7 @@ TEST(BadInput, ABodyThatDoesNotDecodeCloses) {
   EXPECT_EQ(rig.log.count("undecodable request"), 1u);
 }
 
-TEST(BadInput, ImpossibleLengthsCloseWithoutTakingMemory) {
+TEST(BadInput, impossible_lengths_close_without_taking_memory) {
   for (std::string_view start :
        {std::string_view("\x7f\xff\xff\xff", 4), std::string_view("\xff\xff\xff\xff", 4),
         std::string_view("\x80\0\0\0", 4), std::string_view("\0\0\0\0", 4),
@@ -153,7 +153,7 @@ TEST(BadInput, ImpossibleLengthsCloseWithoutTakingMemory) {
   }
 }
 
-TEST(BadInput, RandomBytesNeverHurtOthers) {
+TEST(BadInput, random_bytes_never_hurt_others) {
   Rig rig(echo_table());
   auto honest = rig.connect();
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
@@ -172,7 +172,7 @@ TEST(BadInput, RandomBytesNeverHurtOthers) {
   }
 }
 
-TEST(BadInput, LogLinesAboutPeersAreRateLimited) {
+TEST(BadInput, log_lines_about_peers_are_rate_limited) {
   Rig rig(echo_table());
   for (int i = 0; i < 200; ++i) {
     auto client = rig.connect();
@@ -183,7 +183,7 @@ TEST(BadInput, LogLinesAboutPeersAreRateLimited) {
   EXPECT_GE(rig.log.count("connection_closed"), 20u);
 }
 
-TEST(Limits, AReservedFrameThatIsNotFilledIsRevoked) {
+TEST(Limits, a_reserved_frame_that_is_not_filled_is_revoked) {
   Rig rig(echo_table());
   auto client = rig.connect();
   client.send(std::string_view("\0\0\x10\0half", 8));
@@ -195,7 +195,7 @@ TEST(Limits, AReservedFrameThatIsNotFilledIsRevoked) {
   EXPECT_EQ(rig.log.count("request not sent in time"), 1u);
 }
 
-TEST(Limits, IdleConnectionsAndHalfLengthsCloseAfterTheIdleTime) {
+TEST(Limits, idle_connections_and_half_lengths_close_after_the_idle_time) {
   Rig rig(echo_table(), {.given = {{"connections.max.idle.ms", "60000"}}});
   auto quiet = rig.connect();
   auto half = rig.connect();
@@ -211,7 +211,7 @@ TEST(Limits, IdleConnectionsAndHalfLengthsCloseAfterTheIdleTime) {
   EXPECT_TRUE(busy.closes(15s));
 }
 
-TEST(Limits, ThousandsOfIdleConnectionsHoldLittle) {
+TEST(Limits, thousands_of_idle_connections_hold_little) {
   static_assert(sizeof(Connection) < 4096);
   Rig rig(echo_table());
   std::vector<RawClient> clients;
@@ -227,7 +227,7 @@ TEST(Limits, ThousandsOfIdleConnectionsHoldLittle) {
   EXPECT_EQ(number_of(honest.next_frame()), 1);
 }
 
-TEST(Limits, AFullPoolMakesReadersWaitUntilThereIsRoom) {
+TEST(Limits, a_full_pool_makes_readers_wait_until_there_is_room) {
   // 22 % of 1 MiB for frames: one of 200 KiB fits, two do not.
   Rig rig(echo_table(), {.memory = std::size_t{1} << 20});
   auto first = rig.connect("one");
@@ -242,7 +242,7 @@ TEST(Limits, AFullPoolMakesReadersWaitUntilThereIsRoom) {
   EXPECT_EQ(number_of(second.next_frame()), 2);
 }
 
-TEST(Limits, AStalledRequestGivesWayWhenOthersNeedItsMemory) {
+TEST(Limits, a_stalled_request_gives_way_when_others_need_its_memory) {
   Rig rig(echo_table(), {.memory = std::size_t{1} << 20});
   auto stalled = rig.connect("one");
   auto honest = rig.connect("two");
@@ -255,7 +255,7 @@ TEST(Limits, AStalledRequestGivesWayWhenOthersNeedItsMemory) {
   EXPECT_EQ(rig.server->connections(), 1u);
 }
 
-TEST(Limits, SmallRequestsThatAreNoProducePassWhileTheRestWaits) {
+TEST(Limits, small_requests_that_are_no_produce_pass_while_the_rest_waits) {
   Rig rig(echo_table(), {.memory = std::size_t{1} << 20});
   ASSERT_TRUE(rig.memory.in.pool().try_reserve(rig.memory.in.pool().bytes_max()));
   auto producer = rig.connect("producer");
@@ -268,14 +268,14 @@ TEST(Limits, SmallRequestsThatAreNoProducePassWhileTheRestWaits) {
   EXPECT_EQ(number_of(producer.next_frame(1s)), 1);
 }
 
-TEST(Limits, OneMaximalRequestAlwaysFits) {
+TEST(Limits, one_maximal_request_always_fits) {
   Rig rig(echo_table(), {.memory = std::size_t{1} << 20});
   auto client = rig.connect();
   client.send(echo_request(kRead, 0, 1, std::size_t{2} << 20));
   EXPECT_EQ(number_of(client.next_frame()), 1);
 }
 
-TEST(Limits, RequestsInFlightAreBounded) {
+TEST(Limits, requests_in_flight_are_bounded) {
   Rig rig(echo_table());
   auto client = rig.connect();
   std::string all = echo_request(kWrite, 10000, 0);
@@ -287,7 +287,7 @@ TEST(Limits, RequestsInFlightAreBounded) {
   EXPECT_EQ(receive(client, count).back(), count - 1);
 }
 
-TEST(Limits, OnlyAFewReadsAreServedBehindOneThatWaits) {
+TEST(Limits, only_a_few_reads_are_served_behind_one_that_waits) {
   Rig rig(echo_table());
   auto client = rig.connect();
   std::string all = echo_request(kRead, 10000, 0);
@@ -299,7 +299,7 @@ TEST(Limits, OnlyAFewReadsAreServedBehindOneThatWaits) {
   EXPECT_EQ(receive(client, count).back(), count - 1);
 }
 
-TEST(Limits, ConnectionsPerAddress) {
+TEST(Limits, connections_per_address) {
   Rig rig(echo_table(), {.given = {{"max.connections.per.ip", "2"},
                                    {"max.connections.per.ip.overrides", "big:3"}}});
   std::vector<RawClient> clients;
@@ -317,7 +317,7 @@ TEST(Limits, ConnectionsPerAddress) {
   EXPECT_FALSE(clients[7].closes(1s));
 }
 
-TEST(Limits, ConnectionsInAllWaitForAPlace) {
+TEST(Limits, connections_in_all_wait_for_a_place) {
   Rig rig(echo_table(), {.given = {{"max.connections", "1"}}});
   auto first = rig.connect("one");
   first.send(echo_request(kRead, 0, 1));
@@ -329,7 +329,7 @@ TEST(Limits, ConnectionsInAllWaitForAPlace) {
   EXPECT_EQ(number_of(second.next_frame()), 2);
 }
 
-TEST(Connection, AClientThatLeavesEndsNothingElse) {
+TEST(Connection, a_client_that_leaves_ends_nothing_else) {
   Rig rig(echo_table());
   {
     auto client = rig.connect();
@@ -341,7 +341,7 @@ TEST(Connection, AClientThatLeavesEndsNothingElse) {
   EXPECT_EQ(rig.server->connections(), 0u);
 }
 
-TEST(Connection, RequestsAreCountedAndTimed) {
+TEST(Connection, requests_are_counted_and_timed) {
   Rig rig(echo_table());
   auto client = rig.connect();
   client.send(echo_request(kRead, 100, 1));

@@ -1,16 +1,13 @@
-// Deadlines, the turnstile, options of the server.
+// Deadlines and options of the server.
 #include <gtest/gtest.h>
 
 #include "broker/deadlines.h"
 #include "broker/server_options.h"
-#include "rt/sim/node.h"
-#include "rt/sim/world.h"
-#include "rt/turnstile.h"
 
 namespace weir::broker {
 namespace {
 
-TEST(Deadlines, AreTakenWithinBounds) {
+TEST(Deadlines, are_taken_within_bounds) {
   const MonoTime now{};
   EXPECT_EQ(deadline_of(0, now, 5000) - now, 5s);
   EXPECT_EQ(deadline_of(0, now, 0) - now, 100ms) << "zero means soon";
@@ -20,52 +17,16 @@ TEST(Deadlines, AreTakenWithinBounds) {
   EXPECT_EQ(deadline_of(999, now) - now, 20s);
 }
 
-TEST(Deadlines, EachExpiryIsOneThatItsClientsRetry) {
+TEST(Deadlines, each_expiry_is_one_that_its_clients_retry) {
   for (const ApiDeadline& row : kDeadlines) {
     EXPECT_LE(row.at_least, row.at_most);
-    const KafkaError expired = to_kafka(row.api, ErrorCode::timed_out);
+    const KafkaError expired = to_kafka(api_class(row.key), ErrorCode::timed_out);
     EXPECT_NE(expired, KafkaError::unknown_server_error) << row.key;
     EXPECT_NE(expired, KafkaError::none) << row.key;
   }
 }
 
-rt::Task<void> pass(Turnstile* gate, std::uint64_t ticket, rt::Loop* loop, Duration wait,
-                    std::vector<std::uint64_t>* order) {
-  if (wait > 0ns) co_await rt::sleep_for(*loop, wait);
-  co_await gate->enter(ticket);
-  gate->leave(ticket);
-  order->push_back(ticket);
-}
-
-TEST(Turnstile, LetsThroughInTheOrderOfTickets) {
-  rt::sim::SimWorld world(1);
-  rt::sim::SimNode& node = world.start_node({.host = "n"});
-  auto& gate = node.make<Turnstile>(node.loop());
-  std::vector<std::uint64_t> order;
-  for (int i = 0; i < 10; ++i)
-    node.spawn(pass(&gate, gate.take_ticket(), &node.loop(), (10 - i) * 1ms, &order));
-  world.run_for(1s);
-  EXPECT_EQ(order, (std::vector<std::uint64_t>{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}));
-}
-
-TEST(Turnstile, WhoGivesUpHoldsUpNobody) {
-  rt::sim::SimWorld world(1);
-  rt::sim::SimNode& node = world.start_node({.host = "n"});
-  auto& gate = node.make<Turnstile>(node.loop());
-  std::vector<std::uint64_t> order;
-  for (int i = 0; i < 3; ++i) gate.take_ticket();
-  node.spawn(pass(&gate, 2, &node.loop(), 0ns, &order));
-  world.run_for(1s);
-  EXPECT_TRUE(order.empty());
-  gate.leave(1);
-  world.run_for(1s);
-  EXPECT_TRUE(order.empty()) << "0 has not left";
-  gate.leave(0);
-  world.run_for(1s);
-  EXPECT_EQ(order, std::vector<std::uint64_t>{2});
-}
-
-TEST(ServerOptions, HaveKafkasDefaultsAndNames) {
+TEST(ServerOptions, have_kafkas_defaults_and_names) {
   ServerOptions plain = server_options({}).value();
   EXPECT_EQ(plain.frame_bytes_max, 104'857'600u);
   EXPECT_EQ(plain.idle_max, 600s);
@@ -79,7 +40,7 @@ TEST(ServerOptions, HaveKafkasDefaultsAndNames) {
   EXPECT_EQ(given.per_ip_overrides.at("10.0.0.1"), 2u);
 }
 
-TEST(ServerOptions, BadValuesNameTheKey) {
+TEST(ServerOptions, bad_values_name_the_key) {
   for (const auto& [key, value] : config::StaticValues{{"max.connections", "many"},
                                                        {"socket.request.max.bytes", "0"},
                                                        {"max.connections.per.ip.overrides", "x"}}) {

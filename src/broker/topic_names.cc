@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "broker/limits.h"
+#include "api/limits.h"
 
 namespace weir::broker {
 namespace {
@@ -18,8 +18,9 @@ bool is_legal(char c) {
 std::string topic_name_problem(std::string_view name) {
   if (name.empty()) return "the topic name is empty";
   if (name == "." || name == "..") return "the topic name may not be \".\" or \"..\"";
-  if (name.size() > kTopicNameBytesMax)
-    return "the topic name is longer than " + std::to_string(kTopicNameBytesMax) + " characters";
+  if (name.size() > api::kTopicNameBytesMax)
+    return "the topic name is longer than " + std::to_string(api::kTopicNameBytesMax) +
+           " characters";
   if (!std::ranges::all_of(name, is_legal))
     return "the topic name has characters other than ASCII letters, digits, '.', '_' and '-'";
   return {};
@@ -36,13 +37,13 @@ std::string collision_form(std::string_view name) {
   return out;
 }
 
-std::string colliding_topic(const state::Catalog& catalog, std::string_view name) {
+std::string colliding_topic(const api::Catalog& catalog, std::string_view name) {
   const std::size_t mark = name.find_first_of("._");
   if (mark == std::string_view::npos) return {};
   const std::string form = collision_form(name);
   const std::string_view prefix = name.substr(0, mark);
   std::string found;
-  catalog.visit_topics(prefix, [&](const state::TopicInfo& topic) {
+  catalog.visit_topics(prefix, [&](const api::TopicInfo& topic) {
     if (!topic.name.starts_with(prefix)) return false;
     if (topic.name.size() != name.size() || topic.name == name) return true;
     if (collision_form(topic.name) != form) return true;

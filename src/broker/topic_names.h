@@ -4,23 +4,22 @@
 #include <string>
 #include <string_view>
 
-#include "state/catalog.h"
+#include "api/catalog.h"
 
 namespace weir::broker {
 
-/// Why `name` is not a topic name, as a sentence; empty when it is one: 1 … 249 of [a-zA-Z0-9._-],
-/// neither "." nor "..".
+/// Returns why a name is invalid, or an empty text. A valid name has 1 to 249 characters of
+/// [a-zA-Z0-9._-] and is neither "." nor "..".
 std::string topic_name_problem(std::string_view name);
 
-/// Names that Kafka uses for its own topics. weir has no such topics; nobody may create them, and
-/// they are listed as absent.
+/// Whether Kafka uses the name for a topic of its own. weir has no such topics and creates none.
 bool is_reserved_topic(std::string_view name);
 
-/// The name with '.' as '_': two topics may not be equal in this form.
+/// Replaces each '.' by '_'. No two topics may have the same name in this form.
 std::string collision_form(std::string_view name);
 
-/// An existing topic that collides with `name` ('.' against '_') without being equal; empty if
-/// there is none. Costs one walk over the names that share the prefix before the first '.' or '_'.
-std::string colliding_topic(const state::Catalog& catalog, std::string_view name);
+/// Returns a topic whose name differs from `name` only in '.' and '_', or an empty text. It walks
+/// the names that share the prefix before the first of these characters.
+std::string colliding_topic(const api::Catalog& catalog, std::string_view name);
 
 }  // namespace weir::broker

@@ -27,13 +27,27 @@ Result<void> check_positionals(const CommandSpec& command, const Arguments& argu
   return {};
 }
 
+/// "-n" becomes "--count", "-n5" becomes "--count=5".
+Result<void> write_out(const CommandSpec& command, std::string& word) {
+  // "-group" is a dash too few, not the group "roup".
+  if (command.find(word.substr(1, word.find('=') - 1)))
+    return wrong("'" + word + "' is no option; did you mean -" + word + "?");
+  const std::string value = word.substr(2);
+  for (const OptionSpec* option : command.all_options()) {
+    if (option->letter != word[1] || (option->kind == OptionKind::flag && !value.empty())) continue;
+    word = "--" + std::string(option->name) + (value.empty() ? "" : "=" + value);
+    return {};
+  }
+  return wrong("'" + word + "' is no option; most options are written in full, as --name");
+}
+
 }  // namespace
 
 Result<Arguments> parse_arguments(const CommandSpec& command, std::span<const std::string> words) {
   Arguments arguments;
   bool options_ended = false;
   for (std::size_t i = 0; i < words.size(); ++i) {
-    const std::string& word = words[i];
+    std::string word = words[i];
     if (!options_ended && (word == "--help" || word == "-h")) {
       arguments.help = true;
       return arguments;
@@ -46,9 +60,7 @@ Result<Arguments> parse_arguments(const CommandSpec& command, std::span<const st
       arguments.positionals.push_back(word);
       continue;
     }
-    if (!word.starts_with("--"))
-      return wrong("'" + word +
-                   "' is no option; all options but -h are written in full, as --name");
+    if (!word.starts_with("--")) WEIR_TRY(write_out(command, word));
     std::size_t equals = word.find('=');
     std::string name = word.substr(2, equals == std::string::npos ? equals : equals - 2);
     const OptionSpec* option = command.find(name);

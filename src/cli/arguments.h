@@ -18,20 +18,21 @@ struct Arguments {
   };
   std::vector<Given> options;
   std::vector<std::string> positionals;
-  /// --help or -h was among them; nothing else has been checked then.
+  /// --help or -h was given; nothing else has been checked then.
   bool help = false;
 };
 
-/// `--name value`, `--name=value`, `--flag`, `--` ends the options. Values are checked later, where
-/// all sources meet (settings.h). Errors: invalid_argument, with what to do.
+/// Parses `--name value`, `--name=value`, `--flag`, `-n value`, `-nvalue`; `--` ends the options.
+/// Values are checked later, where all sources meet (settings.h). Errors: invalid_argument, with
+/// what to do.
 Result<Arguments> parse_arguments(const CommandSpec& command, std::span<const std::string> words);
 
-/// The command that the leading words name, and how many words that took. Null when the words name
-/// none: an empty line, an option, or an unknown word.
 struct FoundCommand {
   const CommandSpec* command = nullptr;
   std::size_t words = 0;
 };
+/// The command that the leading words name, and how many words that took. Null when the words name
+/// none: an empty line, an option, or an unknown word.
 FoundCommand find_command(std::span<const CommandSpec* const> commands,
                           std::span<const std::string> words);
 

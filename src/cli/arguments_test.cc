@@ -20,7 +20,7 @@ constexpr CommandSpec kTopic{.path = "topic", .summary = "Topics."};
 
 Result<Arguments> parse(std::vector<std::string> words) { return parse_arguments(kCreate, words); }
 
-TEST(ParseArguments, TakesBothFormsFlagsAndNames) {
+TEST(ParseArguments, takes_both_forms_flags_and_names) {
   Result<Arguments> arguments =
       parse({"a", "--partitions", "3", "--config=x=y", "--config", "z=", "--if-not-exists", "b"});
   ASSERT_TRUE(arguments) << arguments.error().message;
@@ -32,18 +32,18 @@ TEST(ParseArguments, TakesBothFormsFlagsAndNames) {
   EXPECT_EQ(arguments->options[3].value, "true");
 }
 
-TEST(ParseArguments, TwoDashesEndTheOptions) {
+TEST(ParseArguments, two_dashes_end_the_options) {
   Result<Arguments> arguments = parse({"--", "--partitions"});
   ASSERT_TRUE(arguments);
   EXPECT_EQ(arguments->positionals, std::vector<std::string>{"--partitions"});
 }
 
-TEST(ParseArguments, HelpWinsOverEverythingWrongAfterIt) {
+TEST(ParseArguments, help_wins_over_everything_wrong_after_it) {
   EXPECT_TRUE(parse({"--help", "--nonsense"}).value().help);
   EXPECT_TRUE(parse({"-h"}).value().help);
 }
 
-TEST(ParseArguments, SaysWhatIsWrong) {
+TEST(ParseArguments, says_what_is_wrong) {
   struct Case {
     std::vector<std::string> words;
     const char* part;
@@ -64,7 +64,7 @@ TEST(ParseArguments, SaysWhatIsWrong) {
   }
 }
 
-TEST(FindCommand, TakesTheLongestPath) {
+TEST(FindCommand, takes_the_longest_path) {
   const CommandSpec* commands[] = {&kTopic, &kCreate};
   std::vector<std::string> words{"topic", "create", "x"};
   EXPECT_EQ(find_command(commands, words).command, &kCreate);
@@ -75,7 +75,7 @@ TEST(FindCommand, TakesTheLongestPath) {
   EXPECT_EQ(find_command(commands, words).command, nullptr);
 }
 
-TEST(Closest, OffersOnlyWhatIsNear) {
+TEST(Closest, offers_only_what_is_near) {
   std::string_view names[] = {"store", "listen", "flush-interval-max"};
   EXPECT_EQ(closest("stroe", names), "store");
   EXPECT_EQ(closest("flush-interval-mx", names), "flush-interval-max");

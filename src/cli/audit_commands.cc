@@ -1,7 +1,9 @@
-// weir verify and weir gc --dry-run.
+// weir verify and weir gc.
 #include <array>
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
+#include <span>
 
 #include "base/units.h"
 #include "cli/bucket_session.h"
@@ -20,17 +22,79 @@ Result<void> print_line(BucketSession& session, const json::object& object) {
   return session.console.out(json::serialize(object) + "\n");
 }
 
-Result<void> print_finding(BucketSession& session, const audit::Finding& finding) {
-  if (!session.json()) return session.console.out(finding.sentence + "\n");
+/// All records of an object that is lost as a whole; a reader must be moved past each range.
+std::span<const audit::SpanUse> lost_spans(const audit::Auditor& auditor,
+                                           const audit::Finding& finding) {
+  using Kind = audit::FindingKind;
+  if (finding.kind != Kind::missing_object && finding.kind != Kind::wrong_size &&
+      finding.kind != Kind::damaged_segment)
+    return {};
+  const auto used = auditor.references().segments.find(finding.object);
+  if (used == auditor.references().segments.end()) return {};
+  return used->second.spans;
+}
+
+Result<void> print_finding(BucketSession& session, const audit::Auditor& auditor,
+                           const audit::Finding& finding) {
+  const state::State& state = auditor.walk().state();
+  std::string text = finding.sentence + "\n";
+  json::array affected;
+  for (const audit::SpanUse& span : lost_spans(auditor, finding)) {
+    text += "  " + audit::describe(state, std::vector{span}) + "\n";
+    if (const api::TopicInfo* topic = state.topic(span.at.topic))
+      affected.push_back(json::object{{"topic", json_text(topic->name)},
+                                      {"partition", span.at.partition.value},
+                                      {"first", span.base.value},
+                                      {"last", span.last().value}});
+  }
+  if (!session.json()) return session.console.out(text);
   json::object object{{"kind", json_text(audit::to_string(finding.kind))},
                       {"object", json_text(finding.object)},
                       {"sentence", json_text(finding.sentence)}};
   if (!finding.region.empty()) object["region"] = json_text(finding.region);
   if (finding.offset) object["offset"] = finding.offset->value;
+  if (!affected.empty()) object["affected"] = std::move(affected);
   return print_line(session, object);
 }
 
-Result<void> print_summary(BucketSession& session, const audit::AuditReport& report) {
+/// What the cluster holds, in the terms of its users.
+struct Holdings {
+  std::uint64_t topics = 0;
+  std::uint64_t partitions = 0;
+  /// Records are counted by offsets, which includes those that compaction has removed.
+  std::uint64_t records = 0;
+  std::uint64_t bytes = 0;
+};
+
+Holdings holdings_of(const state::State& state) {
+  Holdings all;
+  state.visit_topics("", [&](const api::TopicInfo& topic) {
+    ++all.topics;
+    for (std::int32_t i = 0; i < topic.partitions; ++i) {
+      const auto partition = state.partition({topic.id, PartitionIndex(i)});
+      if (!partition) continue;
+      ++all.partitions;
+      all.records += static_cast<std::uint64_t>(partition->end.value - partition->start.value);
+      all.bytes += partition->bytes;
+    }
+    return true;
+  });
+  return all;
+}
+
+std::string plain_summary(const BucketSession& session, const audit::AuditReport& report,
+                          const Holdings& all) {
+  if (!report.complete)
+    return "the log could not be followed to its end, so data objects were not checked\n";
+  const std::string text =
+      counted(all.topics, "topic") + ", " + counted(all.partitions, "partition") + ", " +
+      counted(all.records, "record") + " (counted by offsets) in " + counted(all.bytes, "byte");
+  if (!report.findings.empty()) return text + ": what is wrong is said above\n";
+  return text + (session.settings.flag("quick") ? ": all there, not read\n" : ": all readable\n");
+}
+
+Result<void> print_summary(BucketSession& session, const audit::AuditReport& report,
+                           const Holdings& all) {
   if (session.json())
     return print_line(session, {{"findings", report.findings.size()},
                                 {"complete", report.complete},
@@ -44,7 +108,11 @@ Result<void> print_summary(BucketSession& session, const audit::AuditReport& rep
                                 {"regions_checked", report.checked.regions},
                                 {"bytes_checked", report.checked.bytes},
                                 {"awaiting_deletion", report.awaiting_deletion},
-                                {"maybe_in_flight", report.maybe_in_flight}});
+                                {"maybe_in_flight", report.maybe_in_flight},
+                                {"topics", all.topics},
+                                {"partitions", all.partitions},
+                                {"records", all.records},
+                                {"bytes", all.bytes}});
   std::string text = "log positions " + std::to_string(report.floor.value) + " to " +
                      std::to_string(report.next.value) + ", " + std::to_string(report.snapshots) +
                      " snapshots, " + std::to_string(report.segments) + " segments, " +
@@ -54,19 +122,16 @@ Result<void> print_summary(BucketSession& session, const audit::AuditReport& rep
                      std::to_string(report.checked.bytes) + " bytes checked; " +
                      std::to_string(report.awaiting_deletion) + " objects await deletion, " +
                      std::to_string(report.maybe_in_flight) + " may be in flight\n";
-  if (!report.complete)
-    text += "the log could not be followed to its end, so data objects were not checked\n";
-  text += report.findings.empty()
-              ? "no findings\n"
-              : std::to_string(report.findings.size()) +
-                    (report.findings.size() == 1 ? " finding\n" : " findings\n");
+  text += plain_summary(session, report, all);
+  text +=
+      report.findings.empty() ? "no findings\n" : counted(report.findings.size(), "finding") + "\n";
   return session.console.out(text);
 }
 
 Result<void> print_explanation(BucketSession& session, const audit::Explanation& e) {
   if (session.json())
     return print_line(session, {{"object", json_text(e.object)},
-                                {"kind", json_text(audit::to_string(e.kind))},
+                                {"kind", json_text(engine::to_string(e.kind))},
                                 {"bytes", e.bytes},
                                 {"fate", json_text(audit::to_string(e.fate))},
                                 {"reason", json_text(e.reason)},
@@ -84,20 +149,14 @@ rt::Task<ExitStatus> verify_bucket(BucketSession& session) {
   auto report = co_await auditor.run();
   if (!report) co_return session.fail(report.error());
   for (const audit::Finding& finding : report->findings)
-    if (auto printed = print_finding(session, finding); !printed)
+    if (auto printed = print_finding(session, auditor, finding); !printed)
       co_return session.fail(printed.error());
-  (void)print_summary(session, *report);
+  (void)print_summary(session, *report, holdings_of(auditor.walk().state()));
   bool clean = report->complete && report->findings.empty();
   co_return clean ? ExitStatus::success : ExitStatus::failed;
 }
 
 rt::Task<ExitStatus> explain_garbage(BucketSession& session) {
-  if (!session.settings.flag("dry-run")) {
-    session.console.err(
-        "weir gc: brokers delete what is no longer needed by themselves; --dry-run explains what "
-        "they will do\n");
-    co_return ExitStatus::usage;
-  }
   if (!session.log) co_return session.fail_without_log();
   audit::Auditor auditor({session.store, *session.log}, {.read_data = false});
   auto report = co_await auditor.run();
@@ -123,6 +182,8 @@ rt::Task<ExitStatus> explain_garbage(BucketSession& session) {
                  std::to_string(objects[i]), std::to_string(bytes[i])});
     (void)session.console.out(table.text());
   }
+  if (!session.settings.flag("dry-run"))
+    session.console.err("weir gc: nothing was deleted; brokers do that by themselves\n");
   if (!report->findings.empty())
     session.console.err("weir gc: there are findings; `weir verify` shows them\n");
   co_return ExitStatus::success;

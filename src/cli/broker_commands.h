@@ -1,4 +1,6 @@
 // The `weir broker …` commands that ask a cluster; `weir broker` itself is in `app`.
+//
+// Tests: group_commands_test.cc.
 #pragma once
 
 #include "cli/session.h"

@@ -8,7 +8,7 @@ constexpr OptionSpec kBucketOptions[] = {
     {.name = "store",
      .kind = OptionKind::url,
      .value_name = "URL",
-     .help = "The bucket. ${VAR} inserts a variable.",
+     .help = "The bucket, or the path of a directory. ${VAR} inserts a variable.",
      .fallback_note = "file://…/weir-data below the user's data directory",
      .from_environment = true},
     {.name = "log",
@@ -23,7 +23,8 @@ constexpr OptionSpec kBucketOptions[] = {
      .help = "For people, or one JSON value per line for programs.",
      .fallback = "text",
      .choices = "text|json",
-     .from_environment = true},
+     .from_environment = true,
+     .letter = 'o'},
 };
 constexpr OptionSpec kVerifyOptions[] = {
     {.name = "quick",
@@ -33,7 +34,7 @@ constexpr OptionSpec kVerifyOptions[] = {
 constexpr OptionSpec kGcOptions[] = {
     {.name = "dry-run",
      .kind = OptionKind::flag,
-     .help = "Explain, delete nothing. Required: brokers delete by themselves."},
+     .help = "Changes nothing: this command never deletes."},
 };
 
 constexpr CommandSpec kInspectSnapshot = {.path = "inspect snapshot",
@@ -82,7 +83,12 @@ constexpr CommandSpec kVerify = {
     .description =
         "Checks the chain of the log, the snapshots, that every object is there, the checksums\n"
         "of every region and batch, offsets, and that nothing is left over. Each finding is a\n"
-        "sentence; the exit status is 1 if there is any. It reads all data once, and only reads.",
+        "sentence; the exit status is 1 if there is any. It reads all data once, and only "
+        "reads.\n\n"
+        "Words of the report: the log is the cluster's list of changes, and a snapshot is its\n"
+        "state at one position. A segment is an object with records; an inline object is a log\n"
+        "entry that carries records itself. A region is one partition's part of either, and a\n"
+        "span says which offsets are in it. An orphan is an object that nothing refers to.",
     .options = kVerifyOptions,
     .common = kBucketOptions,
     .examples =
@@ -91,11 +97,12 @@ constexpr CommandSpec kVerify = {
 constexpr CommandSpec kGc = {
     .path = "gc",
     .summary = "Explain for each object why it is kept or may be deleted.",
+    .description = "It only reads: brokers delete what is no longer needed by themselves.",
     .options = kGcOptions,
     .common = kBucketOptions,
     .examples =
-        "weir gc --dry-run --store file:///srv/weir\n"
-        "weir gc --dry-run --output json | jq -r 'select(.fate == \"deletable\") | .object'"};
+        "weir gc --store /srv/weir\n"
+        "weir gc --output json | jq -r 'select(.fate == \"deletable\") | .object'"};
 
 }  // namespace
 

@@ -115,7 +115,7 @@ class BucketCommandsTest : public engine::testing::ClusterFixture {
   MemoryConsole console_;
 };
 
-TEST_F(BucketCommandsTest, VerifyIsQuietAboutAGoodBucket) {
+TEST_F(BucketCommandsTest, verify_is_quiet_about_a_good_bucket) {
   EXPECT_EQ(weir({"verify"}), 0);
   expect_output("no findings\n");
   EXPECT_EQ(weir({"verify", "--quick", "--output", "json"}), 0);
@@ -124,7 +124,7 @@ TEST_F(BucketCommandsTest, VerifyIsQuietAboutAGoodBucket) {
   EXPECT_EQ(lines()[0].at("complete").as_bool(), true);
 }
 
-TEST_F(BucketCommandsTest, VerifySaysWhatIsWrongAndFails) {
+TEST_F(BucketCommandsTest, verify_says_what_is_wrong_and_fails) {
   std::string name = first_of("data/");
   damage(name, 100);
   EXPECT_EQ(weir({"verify"}), 1);
@@ -137,7 +137,7 @@ TEST_F(BucketCommandsTest, VerifySaysWhatIsWrongAndFails) {
   EXPECT_TRUE(lines()[0].at("offset").is_int64());
 }
 
-TEST_F(BucketCommandsTest, GcExplainsEveryObject) {
+TEST_F(BucketCommandsTest, gc_explains_every_object) {
   EXPECT_EQ(weir({"gc", "--dry-run", "--output", "json"}), 0);
   std::size_t referenced = 0;
   for (const json::object& line : lines()) {
@@ -148,11 +148,12 @@ TEST_F(BucketCommandsTest, GcExplainsEveryObject) {
   EXPECT_EQ(weir({"gc", "--dry-run"}), 0);
   expect_output("referenced: 1 spans name");
   expect_output("FATE");
-  EXPECT_EQ(weir({"gc"}), 2);
-  expect_error("--dry-run explains");
+  EXPECT_EQ(weir({"gc"}), 0);
+  expect_output("FATE");
+  expect_error("nothing was deleted");
 }
 
-TEST_F(BucketCommandsTest, InspectShowsASegment) {
+TEST_F(BucketCommandsTest, inspect_shows_a_segment) {
   std::string name = first_of("data/");
   EXPECT_EQ(weir({"inspect", "segment", name}), 0);
   expect_output("TOPIC");
@@ -169,7 +170,7 @@ TEST_F(BucketCommandsTest, InspectShowsASegment) {
   expect_error("`weir gc --dry-run` lists");
 }
 
-TEST_F(BucketCommandsTest, InspectShowsASnapshot) {
+TEST_F(BucketCommandsTest, inspect_shows_a_snapshot) {
   EXPECT_EQ(weir({"inspect", "snapshot"}), 0);
   expect_output("snapshot of cluster");
   expect_output("orders");
@@ -189,7 +190,7 @@ TEST_F(BucketCommandsTest, InspectShowsASnapshot) {
   expect_error("brokers write one after 1,000 entries");
 }
 
-TEST_F(BucketCommandsTest, InspectShowsTheLog) {
+TEST_F(BucketCommandsTest, inspect_shows_the_log) {
   EXPECT_EQ(weir({"inspect", "log"}), 0);
   expect_output("append_spans");
   expect_output("topic orders partition ");

@@ -2,6 +2,8 @@
 //
 // Such commands read; they write nothing, neither to the store nor to the log, so they may run
 // beside brokers.
+//
+// Tests: bucket_commands_test.cc.
 #pragma once
 
 #include <span>
@@ -17,14 +19,14 @@
 
 namespace weir::cli {
 
-/// All of it outlives the command's task.
+/// Everything referenced here outlives the command's task.
 struct BucketSession {
   const Settings& settings;
   const std::vector<std::string>& names;
   Console& console;
   rt::Loop& loop;
   objstore::ObjectStore& store;
-  /// Null where the URLs name none that exists.
+  /// The commit log; null where the URLs name none that exists.
   commitlog::CommitLog* log = nullptr;
 
   bool json() const { return settings.text("output") == "json"; }
@@ -39,7 +41,7 @@ struct BucketCommand {
   rt::Task<ExitStatus> (*run)(BucketSession& session) = nullptr;
 };
 
-/// All of them, in the order of --help.
+/// Returns all commands that work on a bucket, in the order of --help.
 std::vector<BucketCommand> bucket_commands();
 
 rt::Task<ExitStatus> inspect_snapshot(BucketSession& session);

@@ -1,5 +1,7 @@
 // Shell completion scripts. They list the commands by their words, the options of each command, and
-// the values of options that have a fixed set; names of topics are not asked from a broker.
+// the values of options that have a fixed set. Topics and groups are asked from the cluster.
+#include <algorithm>
+#include <functional>
 #include <set>
 #include <vector>
 
@@ -56,52 +58,76 @@ std::string joined(const std::set<std::string>& words) {
   return out;
 }
 
-/// Every option with a fixed set of values, once.
-std::string value_cases(std::span<const CommandSpec* const> commands) {
-  std::string out;
-  std::set<std::string_view> seen;
-  for (const CommandSpec* command : commands)
-    for (std::span<const OptionSpec> table : {command->options, command->common})
-      for (const OptionSpec& option : table) {
-        if (option.choices.empty() || !seen.insert(option.name).second) continue;
-        out.append("    --").append(option.name).append(") words='");
-        out.append(with_spaces(option.choices)).append("' ;;\n");
-      }
-  return out;
+/// Keeps the first column of a listing. Anybody may name a group, so only names are offered that
+/// mean nothing to a shell.
+constexpr std::string_view kNamesOfListing =
+    R"sh( list --output text --timeout 2s 2>/dev/null | sed -En '1d; s/^([[:alnum:]._-]+)  .*/\1/p')sh";
+
+/// Returns "topic" or "group" if the command takes the names of existing ones.
+std::string_view kind_of_names(const CommandSpec& command) {
+  if (command.positionals == "TOPIC") return "topic";
+  const std::string_view first = words_of(command.path).front();
+  const bool listed = first == "topic" || first == "group";
+  return listed && command.positionals_max > 0 && !command.path.ends_with(" create") ? first : "";
+}
+
+bool takes_name(const OptionSpec& option) {
+  return option.name == "topic" || option.name == "group";
+}
+
+/// What follows a command, by the word before the cursor. No words: the shell offers files.
+std::string bash_case(const CommandSpec& command, const std::string& subcommands) {
+  const std::string path(command.path);
+  std::string out = "    '" + path + "' | '" + path + " '*)\n      case $previous in\n";
+  for (const OptionSpec* option : command.all_options()) {
+    if (option->kind == OptionKind::flag) continue;
+    out.append("        --").append(option->name);
+    if (option->letter != 0) out.append(" | -").push_back(option->letter);
+    if (takes_name(*option))
+      out.append(") kind=").append(option->name).append(" ;;\n");
+    else
+      out.append(") words='").append(with_spaces(option->choices)).append("' ;;\n");
+  }
+  out.append("        *) words='").append(subcommands).append(option_words(command));
+  return out.append("' kind=").append(kind_of_names(command)).append(" ;;\n      esac ;;\n");
 }
 
 }  // namespace
 
 std::string bash_completion(std::span<const CommandSpec* const> commands) {
-  std::string out =
-      "# bash completion for weir: source <(weir completion bash)\n"
-      "_weir() {\n"
-      "  local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD-1]} path='' "
-      "words='' i\n"
-      "  for ((i = 1; i < COMP_CWORD; i++)); do\n"
-      "    case ${COMP_WORDS[i]} in -*) break ;; esac\n"
-      "    path=\"${path:+$path }${COMP_WORDS[i]}\"\n"
-      "  done\n"
-      "  case $previous in\n";
-  out.append(value_cases(commands));
-  out.append("  esac\n  if [ -z \"$words\" ]; then\n    case $path in\n");
-  for (const CommandSpec* command : commands) {
-    // Names may follow the path of a command.
-    out.append("      '").append(command->path).append("' | '").append(command->path);
-    out.append(" '*) words='").append(option_words(*command)).append("' ;;\n");
+  std::string out = R"sh(# bash completion for weir: source <(weir completion bash)
+_weir() {
+  local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD-1]}
+  local typed='' words='' kind='' bootstrap='' i
+  for ((i = 1; i < COMP_CWORD; i++)); do
+    case ${COMP_WORDS[i]} in -*) break ;; esac
+    typed="${typed:+$typed }${COMP_WORDS[i]}"
+  done
+  case ${COMP_WORDS[1]} in -*) typed=broker ;; esac
+  case $typed in
+)sh";
+  // The first pattern that fits counts, so "broker list" must come before "broker".
+  std::vector<const CommandSpec*> sorted(commands.begin(), commands.end());
+  std::ranges::sort(sorted, std::greater(), &CommandSpec::path);
+  const auto prefixes = next_words(commands);
+  for (const CommandSpec* command : sorted) {
+    std::string subcommands;
+    for (const auto& [prefix, words] : prefixes)
+      if (prefix == command->path) subcommands = joined(words) + " ";
+    out += bash_case(*command, subcommands);
   }
-  for (const auto& [prefix, words] : next_words(commands))
-    out.append("      '")
-        .append(prefix)
-        .append("') words='")
-        .append(joined(words))
-        .append("' ;;\n");
-  out.append(
-      "    esac\n  fi\n"
-      "  COMPREPLY=($(compgen -W \"$words\" -- \"$current\"))\n"
-      "}\n"
-      "complete -o default -F _weir weir\n");
-  return out;
+  for (const auto& [prefix, words] : prefixes)
+    out += "    '" + prefix + "') words='" + joined(words) + "' ;;\n";
+  out += R"sh(  esac
+  if [[ -n $kind && $current != -* ]]; then
+    bootstrap=$(sed -En 's/.* (--bootstrap[ =]|-b) *([^ ]+).*/\2/p' <<<"$COMP_LINE")
+    words=$(WEIR_BOOTSTRAP=${bootstrap:-$WEIR_BOOTSTRAP} weir "$kind")sh";
+  return out.append(kNamesOfListing) + R"sh()
+  fi
+  COMPREPLY=($(compgen -W "$words" -- "$current"))
+}
+complete -o default -F _weir weir
+)sh";
 }
 
 std::string zsh_completion(std::span<const CommandSpec* const> commands) {
@@ -114,6 +140,11 @@ std::string zsh_completion(std::span<const CommandSpec* const> commands) {
 std::string fish_completion(std::span<const CommandSpec* const> commands) {
   std::string out =
       "# fish completion for weir: weir completion fish | source\ncomplete -c weir -f\n";
+  out += R"sh(function __weir_names
+  set -l given (commandline -p | string replace -rf '.* (--bootstrap[ =]|-b) *([^ ]+).*' '$2')
+  set -q given[1]; or set given "$WEIR_BOOTSTRAP"
+  WEIR_BOOTSTRAP=$given weir $argv)sh";
+  out.append(kNamesOfListing).append("\nend\n");
   for (const auto& [prefix, words] : next_words(commands)) {
     std::string condition = prefix.empty()
                                 ? "__fish_use_subcommand"
@@ -128,12 +159,18 @@ std::string fish_completion(std::span<const CommandSpec* const> commands) {
       condition.append(condition.empty() ? "" : "; and ")
           .append("__fish_seen_subcommand_from ")
           .append(word);
+    if (const std::string_view kind = kind_of_names(*command); !kind.empty())
+      out +=
+          "complete -c weir -n '" + condition + "' -a '(__weir_names " + std::string(kind) + ")'\n";
     for (std::span<const OptionSpec> table : {command->options, command->common})
       for (const OptionSpec& option : table) {
         out.append("complete -c weir -n '").append(condition).append("' -l ").append(option.name);
         if (option.kind != OptionKind::flag) out.append(" -r");
         if (!option.choices.empty())
           out.append(" -a '").append(with_spaces(option.choices)).append("'");
+        if (takes_name(option))
+          out.append(" -f -a '(__weir_names ").append(option.name).append(")'");
+        if (option.letter != 0) out.append(" -s ").push_back(option.letter);
         out.append("\n");
       }
   }

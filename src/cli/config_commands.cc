@@ -12,7 +12,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// "topic/NAME", "broker/ID", "brokers" for the defaults of all, "group/NAME",
+/// Parses "topic/NAME", "broker/ID", "brokers" for the defaults of all, "group/NAME",
 /// "client-metrics/NAME".
 Result<client::ConfigTarget> parse_target(std::string_view word) {
   using Kind = client::ConfigTarget::Kind;
@@ -31,7 +31,7 @@ Result<client::ConfigTarget> parse_target(std::string_view word) {
           "' is neither topic/NAME, broker/ID, brokers, group/NAME nor client-metrics/NAME");
 }
 
-/// Where to look for a target that there is not.
+/// Says where to look if the target does not exist.
 Advice advice_for(const client::ConfigTarget& target) {
   using Kind = client::ConfigTarget::Kind;
   switch (target.kind) {
@@ -44,18 +44,27 @@ Advice advice_for(const client::ConfigTarget& target) {
 
 }  // namespace
 
+std::string shown_value(const client::ConfigEntry& config) {
+  return config.value.value_or(config.sensitive ? "(secret)" : "(unset)");
+}
+
 rt::Task<ExitStatus> describe_configs(Session& session) {
   Result<client::ConfigTarget> target = parse_target(session.names.front());
   if (!target) co_return session.refuse(target.error());
   client::AdminClient admin(session.cluster);
   auto configs = co_await admin.describe_configs(*target, session.deadline());
   if (!configs) co_return session.fail(configs.error(), advice_for(*target));
-  Table table({"NAME", "VALUE", "SOURCE"});
+  const bool of_brokers = target->kind == client::ConfigTarget::Kind::broker;
+  std::vector<std::string> head{"NAME", "VALUE", "SOURCE"};
+  if (of_brokers) head.emplace_back("CHANGES");
+  Table table(std::move(head));
   std::size_t shown = 0;
   for (const client::ConfigEntry& config : *configs) {
     if (config.is_default && !session.settings.flag("all")) continue;
     ++shown;
-    table.add({config.name, config.value.value_or("(secret)"), config.source});
+    std::vector<std::string> row{config.name, shown_value(config), config.source};
+    if (of_brokers) row.emplace_back(config.read_only ? "at-start" : "any-time");
+    table.add(std::move(row));
     if (!session.json()) continue;
     json::object object{
         {"name", json_text(config.name)},
@@ -65,22 +74,24 @@ rt::Task<ExitStatus> describe_configs(Session& session) {
         {"sensitive", config.sensitive}};
     (void)print_json(session, object);
   }
-  if (!session.json() && shown == 0)
+  if (session.json()) co_return ExitStatus::success;
+  if (shown != 0) (void)session.console.out(table.text());
+  if (of_brokers && target->name.empty())
+    session.note(counted(shown, "setting") +
+                 " made for all brokers while they run. Others, such as num.partitions, are fixed "
+                 "at the start of each broker (--set NAME=VALUE); `weir config describe broker/ID "
+                 "--all` shows which");
+  else if (shown == 0)
     session.console.err("nothing is set for it; --all shows the defaults that hold\n");
-  else if (!session.json())
-    (void)session.console.out(table.text());
   co_return ExitStatus::success;
 }
 
 rt::Task<ExitStatus> alter_configs(Session& session) {
   Result<client::ConfigTarget> target = parse_target(session.names.front());
   if (!target) co_return session.refuse(target.error());
-  std::vector<client::ConfigChange> changes;
-  for (const Setting& setting : session.settings.all("config")) {
-    auto pair = parse_pair(setting);
-    if (!pair) co_return session.refuse(pair.error());
-    changes.emplace_back(std::move(pair->first), std::move(pair->second));
-  }
+  auto pairs = config_pairs(session.settings);
+  if (!pairs) co_return session.refuse(pairs.error());
+  std::vector<client::ConfigChange> changes(pairs->begin(), pairs->end());
   for (const Setting& key : session.settings.all("delete-config"))
     changes.emplace_back(key.text, std::nullopt);
   if (changes.empty())

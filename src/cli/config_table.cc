@@ -1,7 +1,8 @@
-// The tables of `weir config …` and `weir broker …`.
+// The tables of `weir config …`, `weir broker …` and `weir feature …`.
 #include "cli/broker_commands.h"
 #include "cli/command_tables.h"
 #include "cli/config_commands.h"
+#include "cli/feature_commands.h"
 
 namespace weir::cli {
 namespace {
@@ -25,13 +26,28 @@ constexpr CommandSpec kAlterConfigs = with_one(
      .summary =
          "Change the configuration of a topic, broker, group or client metrics subscription.",
      .options = kAlterConfigOptions,
-     .examples =
-         "weir config alter topic/orders --config cleanup.policy=compact\n"
-         "weir config alter client-metrics/slow --config metrics=* --config interval.ms=60000"});
+     .examples = "weir config alter topic/orders --config cleanup.policy=compact\n"
+                 "weir config alter client-metrics/slow --config interval.ms=1m"});
 constexpr CommandSpec kListBrokers = {
     .path = "broker list",
     .summary = "List the live brokers.",
     .examples = "weir broker list\nweir broker list --output json | jq -r .zone"};
+constexpr CommandSpec kDescribeFeatures = {
+    .path = "feature describe",
+    .summary = "Show the feature levels of the cluster.",
+    .description =
+        "LEVEL is in force; HIGHEST is what the broker that was asked could run. weir.version\n"
+        "decides which formats the cluster writes to its store.",
+    .examples = "weir feature describe"};
+constexpr CommandSpec kRaiseFeature = with_one(
+    "LEVEL",
+    {.path = "feature raise",
+     .summary = "Raise weir.version after an upgrade. There is no way back.",
+     .description =
+         "Upgrade all brokers first: the cluster refuses while one is registered that does not\n"
+         "know the level. Afterwards such programs can no longer use the store, and the level\n"
+         "cannot be lowered. Brokers and clients go on working meanwhile.",
+     .examples = "weir feature raise 2"});
 
 }  // namespace
 
@@ -40,5 +56,9 @@ std::vector<Command> config_table() {
 }
 
 std::vector<Command> broker_table() { return {command(kListBrokers, &list_brokers)}; }
+
+std::vector<Command> feature_table() {
+  return {command(kDescribeFeatures, &describe_features), command(kRaiseFeature, &raise_feature)};
+}
 
 }  // namespace weir::cli

@@ -15,14 +15,19 @@ namespace weir::cli {
 class Console {
  public:
   virtual ~Console() = default;
-  /// May keep the text until `flush`. Errors: closed (nobody reads any more), out_of_space.
+  /// Writes to standard output, which may be buffered until `flush`. Errors: closed (nobody reads
+  /// any more), out_of_space.
   virtual Result<void> out(std::string_view text) = 0;
   virtual Result<void> flush() = 0;
   /// Whether a write has found that nobody reads any more.
   virtual bool is_closed() const = 0;
   /// Whether Ctrl-C has ended the input, which asks a command that drains to come to its end.
   virtual bool is_interrupted() const = 0;
-  /// At once.
+  /// Whether a person types the input.
+  virtual bool is_interactive() const { return false; }
+  /// Whether a person watches standard error.
+  virtual bool is_watched() const { return false; }
+  /// Writes to standard error, unbuffered.
   virtual void err(std::string_view text) = 0;
   /// Reads 1 … into.size() bytes of standard input; 0 = its end. Errors: cancelled (Ctrl-C),
   /// invalid_argument. Waits without a deadline: it is a person's or a pipe's turn.

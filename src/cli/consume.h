@@ -1,4 +1,6 @@
 // What `weir consume` does with and without a group: the plan, and printing within it.
+//
+// Tests: commands_test.cc.
 #pragma once
 
 #include <optional>
@@ -11,7 +13,7 @@ namespace weir::cli {
 /// What the options ask for.
 struct ConsumePlan {
   Place from;
-  /// Nothing = follow for ever.
+  /// Where to stop; if unset, the topic is followed for ever.
   std::optional<Place> to;
   std::vector<PartitionIndex> partitions;
   std::optional<std::int64_t> count;
@@ -22,16 +24,20 @@ struct ConsumePlan {
 inline constexpr Offset kNoEnd{INT64_MAX};
 
 struct Printed {
-  /// As many as were asked for, or nobody reads any more.
+  /// Set when enough records are printed, or nobody reads the output any more.
   bool enough = false;
-  /// After the last record that was printed, or all that was fetched.
+  /// The offset after the last record that was printed, or all that was fetched.
   Offset next;
 };
 /// Prints what was fetched of one partition below `end`; adds to `count`.
 Result<Printed> print_records(Session& session, const ConsumePlan& plan,
                               const client::Fetched& fetched, Offset end, std::int64_t& count);
 
-/// As a member of the group that --group names: printed records are committed.
+/// Consumer::poll that says why it waits, and how to get past records that cannot be read.
+rt::Task<Result<std::vector<client::Fetched>>> poll_aloud(Session& session,
+                                                          client::Consumer& consumer);
+
+/// Consumes as a member of the group that --group names, and commits what it has printed.
 rt::Task<Result<void>> consume_in_group(Session& session, const ConsumePlan& plan);
 
 }  // namespace weir::cli

@@ -2,6 +2,7 @@
 #include "base/narrow.h"
 #include "base/units.h"
 #include "cli/consume.h"
+#include "cli/slow_note.h"
 
 namespace weir::cli {
 namespace {
@@ -11,7 +12,7 @@ Result<ConsumePlan> plan_of(const Session& session) {
   ConsumePlan plan;
   for (std::string_view name : {"from", "to"}) {
     if (!settings.has(name)) continue;
-    Result<Place> place = parse_place(settings.text(name));
+    Result<Place> place = parse_place(settings.text(name), session.cluster.loop().wall_now());
     if (!place) return with_context(place.error(), settings.one(name).source);
     if (name == "from")
       plan.from = *place;
@@ -74,7 +75,7 @@ rt::Task<Result<void>> run(Session& session, const ConsumePlan& plan) {
   WEIR_CO_TRY(co_await assign_all(session, consumer, plan, ends));
   std::int64_t printed = 0;
   while (consumer.assigned() != 0 && !session.console.is_interrupted()) {
-    Result<std::vector<client::Fetched>> round = co_await consumer.poll(session.deadline());
+    Result<std::vector<client::Fetched>> round = co_await poll_aloud(session, consumer);
     if (!round) co_return std::unexpected(round.error());
     for (const client::Fetched& fetched : *round) {
       auto end = ends.find(fetched.at);
@@ -90,7 +91,30 @@ rt::Task<Result<void>> run(Session& session, const ConsumePlan& plan) {
   co_return session.console.flush();
 }
 
+std::string ways_past(const Session& session, const client::TopicPartition& at) {
+  const std::string where = at.topic + " --partition " + std::to_string(at.partition.value);
+  const std::string reader =
+      session.settings.has("group")
+          ? "weir group reset " + session.settings.text("group") + " --topic " + where + " --to"
+          : "weir consume " + where + " --from";
+  return "if the store is well, records may be lost: `weir verify` names their offsets. With no "
+         "copy to restore, go on at the OFFSET after them:\n  " +
+         reader + " OFFSET\nor, for all readers, delete everything before it:\n  weir topic trim " +
+         where + " --before OFFSET";
+}
+
 }  // namespace
+
+rt::Task<Result<std::vector<client::Fetched>>> poll_aloud(Session& session,
+                                                          client::Consumer& consumer) {
+  SlowNote note(session, [&consumer] {
+    return "still trying: " +
+           (consumer.trouble() ? consumer.trouble()->message : "a broker has not answered yet");
+  });
+  auto round = co_await note.during(consumer.poll(session.deadline()));
+  if (!round && consumer.unreadable()) session.note(ways_past(session, *consumer.unreadable()));
+  co_return round;
+}
 
 rt::Task<ExitStatus> consume(Session& session) {
   Result<ConsumePlan> plan = plan_of(session);

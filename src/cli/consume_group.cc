@@ -3,7 +3,9 @@
 // At least once: a record is committed after it was printed, so what was printed between the last
 // commit and a crash is printed again, by us or by another member.
 #include "cli/consume.h"
+#include "cli/slow_note.h"
 #include "client/group_member.h"
+#include "client/partition_admin.h"
 
 namespace weir::cli {
 namespace {
@@ -39,13 +41,44 @@ class GroupReader {
 
   rt::Task<Result<void>> read_all() {
     for (;;) {
-      auto partitions = co_await member_.join(session_.deadline() + kJoinPatience);
+      auto partitions = co_await join();
       if (!partitions) co_return std::unexpected(partitions.error());
       WEIR_CO_TRY(co_await begin(std::move(*partitions)));
       Result<bool> finished = co_await read();
       if (!finished) co_return std::unexpected(finished.error());
       if (*finished) co_return Result<void>();
     }
+  }
+
+  rt::Task<Result<std::vector<client::TopicPartition>>> join() {
+    SlowNote note(session_, [this] {
+      return "waiting for group " + session_.settings.text("group") +
+             " to share out its partitions; a member that was killed holds that up until its "
+             "session ends, usually within 45 seconds; `weir group describe` shows the members";
+    });
+    // --timeout may be forever.
+    const MonoTime deadline =
+        std::min(session_.deadline(), MonoTime::max() - kJoinPatience) + kJoinPatience;
+    co_return co_await note.during(member_.join(deadline));
+  }
+
+  /// Retention or a trim may have overtaken the group.
+  rt::Task<Result<void>> skip_deleted(Offsets& committed) {
+    std::vector<client::TopicPartition> partitions;
+    partitions.reserve(committed.size());
+    for (const auto& [at, offset] : committed) partitions.push_back(at);
+    auto ranges = co_await client::offset_ranges(session_.cluster, std::move(partitions),
+                                                 session_.deadline());
+    if (!ranges) co_return std::unexpected(ranges.error());
+    for (const auto& [at, range] : *ranges) {
+      if (committed[at] >= range.start) continue;
+      session_.note(at.topic + " partition " + std::to_string(at.partition.value) + ": offsets " +
+                    std::to_string(committed[at].value) + " to " +
+                    std::to_string(range.start.value - 1) +
+                    " were deleted before the group read them");
+      printed_[at] = committed[at] = range.start;
+    }
+    co_return Result<void>();
   }
 
   /// Goes on where the group has committed, else where the options say.
@@ -55,6 +88,7 @@ class GroupReader {
     ends_.clear();
     auto committed = co_await member_.committed(partitions, session_.deadline());
     if (!committed) co_return std::unexpected(committed.error());
+    WEIR_CO_TRY(co_await skip_deleted(*committed));
     for (const client::TopicPartition& at : partitions) {
       Result<Offset> from = Offset(0);
       const auto known = committed->find(at);
@@ -77,8 +111,11 @@ class GroupReader {
 
   /// True when all is read; false when the group is rebalancing.
   rt::Task<Result<bool>> read() {
-    while (consumer_.assigned() != 0 && !over()) {
-      auto round = co_await consumer_.poll(session_.deadline());
+    while ((consumer_.assigned() != 0 || !plan_.to) && !over()) {
+      // A follower that got no partition stands by for those of the others.
+      if (consumer_.assigned() == 0)
+        co_await rt::sleep_for(session_.cluster.loop(), client::kFetchWaitDefault);
+      auto round = co_await poll_aloud(session_, consumer_);
       if (!round) co_return std::unexpected(round.error());
       for (const client::Fetched& fetched : *round) {
         WEIR_CO_TRY(print(fetched));

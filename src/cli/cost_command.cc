@@ -34,6 +34,14 @@ constexpr OptionSpec kOptions[] = {
      .value_name = "DURATION",
      .help = "How long records are kept.",
      .fallback = "7d"},
+    {.name = "kept-after-delete",
+     .kind = OptionKind::duration,
+     .value_name = "DURATION",
+     .help = "How long the bucket keeps and bills deleted objects (soft delete, versions).",
+     .fallback_note = "7d with gcs, else 0s"},
+    {.name = "kms-per-request",
+     .kind = OptionKind::flag,
+     .help = "Objects are encrypted by AWS KMS without a bucket key, so each request calls it."},
     {.name = "stored-percent",
      .kind = OptionKind::integer,
      .value_name = "N",
@@ -70,9 +78,10 @@ constexpr OptionSpec kOptions[] = {
      .least = 1,
      .most = 1'000'000},
     {.name = "admin",
-     .kind = OptionKind::url,
+     .kind = OptionKind::http_url,
      .value_name = "URL",
-     .help = "Take the load from the counters of this broker, as http://localhost:9093."},
+     .help = "Take the load from the counters of this broker, as localhost:9093 or "
+             "http://localhost:9093."},
     {.name = "seconds",
      .kind = OptionKind::integer,
      .value_name = "N",
@@ -118,8 +127,13 @@ CostLoad load_of(const Settings& settings) {
   load.brokers = settings.has("brokers") ? static_cast<std::uint64_t>(settings.integer("brokers"))
                  : settings.has("admin") ? 1
                                          : 3;
-  // What is kept for ever has no bill of a month; ten years stand for it.
+  // Data that is kept for ever has no steady monthly bill, so ten years are assumed.
   load.retention = settings.duration("retention").value_or(87'600h);
+  if (settings.has("kept-after-delete"))
+    load.kept_after_delete = settings.duration("kept-after-delete").value_or(87'600h);
+  else if (load.store == objstore::StoreKind::gcs)
+    load.kept_after_delete = 168h;
+  load.kms_per_request = settings.flag("kms-per-request");
   load.stored_share = percent(settings, "stored-percent");
   load.reads_from_store = static_cast<double>(settings.integer("store-reads"));
   load.consumers = static_cast<double>(settings.integer("consumers"));
@@ -148,7 +162,11 @@ std::string text_of(const Bill& bill) {
       bill.store_transfer);
   add("zone transfer", "", bill.zone_transfer);
   add("total", "", bill.total());
-  return table.text() + "prices: " + bill.priced_by + "\n";
+  std::string text = table.text() + "prices: " + bill.priced_by + "\n";
+  if (bill.deleted_bytes > 0)
+    text += number(bill.deleted_bytes / 1e9, "%.1f GB") +
+            " of the storage are deleted objects; see --kept-after-delete\n";
+  return text;
 }
 
 boost::json::object json_of(const Bill& bill) {
@@ -156,6 +174,7 @@ boost::json::object json_of(const Bill& bill) {
           {"writes_per_second", bill.writes_per_second},
           {"reads_per_second", bill.reads_per_second},
           {"stored_bytes", bill.stored_bytes},
+          {"deleted_bytes", bill.deleted_bytes},
           {"written_bytes_per_second", bill.written_bytes_per_second},
           {"read_bytes_per_second", bill.read_bytes_per_second},
           {"dollars_per_month", boost::json::object{{"writes", bill.write_requests},
@@ -183,8 +202,8 @@ rt::Task<Result<CostCounters>> read_counters(http::Client& client, std::string u
 void multiply(Bill& bill, double by) {
   for (double* part :
        {&bill.writes_per_second, &bill.reads_per_second, &bill.written_bytes_per_second,
-        &bill.read_bytes_per_second, &bill.stored_bytes, &bill.write_requests, &bill.read_requests,
-        &bill.storage, &bill.store_transfer, &bill.zone_transfer})
+        &bill.read_bytes_per_second, &bill.stored_bytes, &bill.deleted_bytes, &bill.write_requests,
+        &bill.read_requests, &bill.storage, &bill.store_transfer, &bill.zone_transfer})
     *part *= by;
 }
 

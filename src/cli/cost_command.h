@@ -2,6 +2,8 @@
 //
 // It needs neither a cluster nor a bucket; with --admin it reads a broker's counters twice, through
 // the HTTP client that it is given.
+//
+// Tests: tests/stores/test_cost_options.py.
 #pragma once
 
 #include "cli/console.h"
@@ -13,11 +15,11 @@ namespace weir::cli {
 
 const CommandSpec& cost_command();
 
-/// All of it outlives the command's task.
+/// Everything referenced here outlives the command's task.
 struct CostSession {
   const Settings& settings;
   Console& console;
-  /// Its loop is the one that the task runs on.
+  /// The task runs on this client's loop.
   http::Client& client;
 };
 rt::Task<ExitStatus> run_cost(CostSession& session);

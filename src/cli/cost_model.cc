@@ -9,22 +9,25 @@ namespace {
 
 constexpr double kSecondsPerMonth = 30.44 * 86'400;
 constexpr double kGigabyte = 1e9;
-/// For a byte that crosses zones, both directions together (AWS EC2 data transfer, 2026-11).
+/// The price of a gigabyte that crosses zones, both directions together (AWS EC2 data transfer,
+/// 2026-11).
 constexpr double kCrossZoneGigabyte = 0.02;
+/// The price for 1,000 calls (aws.amazon.com/kms/pricing).
+constexpr double kKmsCalls = 0.003;
 constexpr double kSegmentBytes = 8 << 20;
 constexpr double kMergedSegmentBytes = 32 << 20;
 /// A reader that is behind asks for about so much at once.
 constexpr double kColdReadBytes = 1 << 20;
-/// Creates that find their position taken, where several brokers write.
+/// The share of creates that find their position taken, where several brokers write.
 constexpr double kLostCreates = 0.15;
-/// Looks for entries of others while fetches wait, for each broker.
+/// How often each broker polls for the entries of others while fetches wait.
 constexpr double kLooksPerSecond = 2;
-/// The same of a broker that is alone, and of an idle one (a look and a sign of life).
+/// The rates of a broker that is alone, and of an idle one (a poll and a sign of life).
 constexpr double kLooksAlonePerSecond = 0.2;
 constexpr double kIdleLookSeconds = 10;
 constexpr double kVoucherSeconds = 30;
 
-/// As app/engine_options.cc sets them.
+/// The flush windows, as app/engine_options.cc sets them.
 struct Windows {
   double budget;
   double gap_max;
@@ -60,19 +63,23 @@ Pace pace_of(const Windows& w, double bytes, double brokers) {
   return {1 / every, std::ceil(bytes * every / kSegmentBytes) / every};
 }
 
+double seconds(Duration d) { return static_cast<double>(d.count()) / 1e9; }
+
 void add_prices(const objstore::PriceTable& prices, const CostLoad& load, Bill& bill) {
   bill.priced_by = objstore::price_source(load.store);
-  bill.write_requests = bill.writes_per_second * prices.write / 1e3 * kSecondsPerMonth;
-  bill.read_requests = bill.reads_per_second * prices.read / 1e3 * kSecondsPerMonth;
+  double kms = load.kms_per_request ? kKmsCalls : 0;
+  bill.write_requests = bill.writes_per_second * (prices.write + kms) / 1e3 * kSecondsPerMonth;
+  bill.read_requests = bill.reads_per_second * (prices.read + kms) / 1e3 * kSecondsPerMonth;
+  // Every byte that is written is deleted once: after its merge, or at the end of its retention.
+  bill.deleted_bytes = bill.written_bytes_per_second * seconds(load.kept_after_delete);
+  bill.stored_bytes += bill.deleted_bytes;
   bill.storage = bill.stored_bytes / kGigabyte * prices.stored_gigabyte;
   bill.store_transfer = (bill.written_bytes_per_second * prices.written_gigabyte +
                          bill.read_bytes_per_second * prices.read_gigabyte) /
                         kGigabyte * kSecondsPerMonth;
 }
 
-double seconds(Duration d) { return static_cast<double>(d.count()) / 1e9; }
-
-/// `name{…}` with all of `labels` in its braces, summed over what matches. Nothing: no such line.
+/// Sums the series of `name` that have all of `labels`; returns nothing if there is none.
 std::optional<double> sum_of(std::string_view text, std::string_view name,
                              std::initializer_list<std::string_view> labels) {
   std::optional<double> sum;
@@ -157,7 +164,7 @@ Bill bill_of(const CostCounters& before, const CostCounters& after, Duration bet
   double time = std::max(seconds(between), 1e-3);
   auto rate = [&](double first, double last) { return std::max(last - first, 0.0) / time; };
   Bill bill;
-  // Listings cost as much as writes with all of them.
+  // Listings cost as much as writes at every store.
   bill.writes_per_second = rate(before.writes, after.writes) + rate(before.lists, after.lists);
   bill.reads_per_second = rate(before.reads, after.reads);
   bill.written_bytes_per_second = rate(before.written_bytes, after.written_bytes);

@@ -22,7 +22,12 @@ struct CostLoad {
   double bytes_per_second = 0;
   std::uint64_t brokers = 1;
   Duration retention = 168h;
-  /// Of bytes that are stored, after compression by producers or by `weir.storage.compression`.
+  /// How long the bucket bills an object after its deletion.
+  Duration kept_after_delete{};
+  /// Each request calls KMS, as with sse=aws:kms and no bucket key.
+  bool kms_per_request = false;
+  /// The share of bytes that is stored, after compression by producers or by
+  /// `weir.storage.compression`.
   double stored_share = 1;
   /// How many times each byte is read from the store, by consumers that are behind.
   double reads_from_store = 0;
@@ -30,7 +35,7 @@ struct CostLoad {
   double cross_zone_share = 0;
   double consumers = 1;
   bool consumers_wait = true;
-  /// --request-budget; 0: the default of the store.
+  /// The value of --request-budget; 0 selects the store's default.
   double request_budget = 0;
 };
 
@@ -41,8 +46,10 @@ struct Bill {
   double written_bytes_per_second = 0;
   double read_bytes_per_second = 0;
   double stored_bytes = 0;
+  /// The part of the stored bytes that is deleted and still billed.
+  double deleted_bytes = 0;
 
-  /// US dollars a month.
+  /// The costs below are in US dollars a month.
   double write_requests = 0;
   double read_requests = 0;
   double storage = 0;
@@ -66,8 +73,8 @@ struct CostCounters {
 };
 /// Errors: corrupt, if the text is not what a broker's /metrics says.
 Result<CostCounters> cost_counters(std::string_view metrics);
-/// What goes on as it did between the two readings costs so much; stored is what `load` keeps of
-/// the records that were flushed. `load.bytes_per_second` is not looked at.
+/// Projects the bill from the rates between two readings. Storage is what `load` keeps of the
+/// flushed records; `load.bytes_per_second` is ignored.
 Bill bill_of(const CostCounters& before, const CostCounters& after, Duration between,
              const CostLoad& load);
 

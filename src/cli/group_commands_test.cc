@@ -27,7 +27,7 @@ class GroupCommands : public CommandsTest {
   }
 };
 
-TEST_F(GroupCommands, ListDescribeAndDelete) {
+TEST_F(GroupCommands, list_describe_and_delete) {
   EXPECT_EQ(run({"group", "list"}), 0);
   EXPECT_EQ(console_.output, "GROUP  TYPE  STATE  PROTOCOL\n");
   group("g");
@@ -48,22 +48,25 @@ TEST_F(GroupCommands, ListDescribeAndDelete) {
   EXPECT_EQ(run({"group", "delete", "none", "--if-exists"}), 0);
 }
 
-TEST_F(GroupCommands, LagIsShownByPartition) {
+TEST_F(GroupCommands, lag_is_shown_by_partition) {
   broker_.add_topic("t", 2);
   write("a\nb\nc\n", "0");
   group("g").offsets[at(0)] = 1;
   EXPECT_EQ(run({"group", "lag", "g"}), 0);
   EXPECT_EQ(console_.output,
             "GROUP  TOPIC  PARTITION  COMMITTED  END  LAG  MEMBER\n"
-            "g      t      0          1          3    2    -\n");
+            "g      t      0          1          3    2    -\n"
+            "g      t      1          -          0    0    -\n");
   EXPECT_EQ(run({"group", "lag", "g", "--output", "json"}), 0);
   EXPECT_EQ(console_.output,
             "{\"group\":\"g\",\"topic\":\"t\",\"partition\":0,\"committed\":1,\"end\":3,\"lag\":2,"
-            "\"member\":null}\n");
+            "\"member\":null}\n"
+            "{\"group\":\"g\",\"topic\":\"t\",\"partition\":1,\"committed\":null,\"end\":0,\"lag\":"
+            "0,\"member\":null}\n");
   EXPECT_EQ(run({"group", "lag", "none"}), 1);
 }
 
-TEST_F(GroupCommands, ResetMovesWhatIsNamed) {
+TEST_F(GroupCommands, reset_moves_what_is_named) {
   broker_.add_topic("t", 2);
   write("a\nb\nc\n", "0");
   write("d\n", "1");
@@ -86,7 +89,7 @@ TEST_F(GroupCommands, ResetMovesWhatIsNamed) {
   expect_error("there is no partition 8 in what --topic names");
 }
 
-TEST_F(GroupCommands, ResetRefusesAGroupThatIsAtWork) {
+TEST_F(GroupCommands, reset_refuses_a_group_that_is_at_work) {
   broker_.add_topic("t", 1);
   group("g").offsets[at(0)] = 0;
   group("g").subscriptions["m"] = SharedBytes();
@@ -94,7 +97,7 @@ TEST_F(GroupCommands, ResetRefusesAGroupThatIsAtWork) {
   expect_error("the group has members; stop them first");
 }
 
-TEST_F(GroupCommands, ConsumersOfAGroupGoOnWhereItStopped) {
+TEST_F(GroupCommands, consumers_of_a_group_go_on_where_it_stopped) {
   broker_.add_topic("t", 2);
   write("a\nb\n", "0");
   write("c\n", "1");
@@ -113,7 +116,7 @@ TEST_F(GroupCommands, ConsumersOfAGroupGoOnWhereItStopped) {
   EXPECT_EQ(console_.output, "");
 }
 
-TEST_F(GroupCommands, AFollowerCommitsAsItGoesAndLeavesWhenInterrupted) {
+TEST_F(GroupCommands, a_follower_commits_as_it_goes_and_leaves_when_interrupted) {
   broker_.add_topic("t", 1);
   write("a\nb\n", "0");
   client_.spawn(interrupt_after(10s));
@@ -123,12 +126,29 @@ TEST_F(GroupCommands, AFollowerCommitsAsItGoesAndLeavesWhenInterrupted) {
   EXPECT_EQ(console_.errors, "");
 }
 
-TEST_F(GroupCommands, GroupDoesNotGoWithAPlace) {
+TEST_F(GroupCommands, every_code_of_an_outage_is_waited_out_and_a_long_wait_is_explained) {
+  broker_.add_topic("t", 1);
+  for (int code : {14, 15, 16}) {
+    write("a\n", "0");
+    broker_.groups.not_coordinator_code = narrow<std::int16_t>(code);
+    broker_.groups.not_coordinator = 20;
+    EXPECT_EQ(run({"consume", "t", "--group", "g", "--timeout", "forever"}), 0) << code;
+    EXPECT_EQ(console_.output, "a\n");
+    expect_error("waiting for group g to share out its partitions");
+    broker_.groups.not_coordinator = 3;
+    EXPECT_EQ(run({"group", "list"}), 0) << code;
+    broker_.groups.not_coordinator = 3;
+    EXPECT_EQ(run({"group", "lag", "g"}), 0) << code;
+    EXPECT_EQ(broker_.groups.not_coordinator, 0);
+  }
+}
+
+TEST_F(GroupCommands, group_does_not_go_with_a_place) {
   EXPECT_EQ(run({"consume", "t", "--group", "g", "--partition", "0"}), 2);
   expect_error("--group shares out the partitions");
 }
 
-TEST_F(GroupCommands, BrokersAreListed) {
+TEST_F(GroupCommands, brokers_are_listed) {
   EXPECT_EQ(run({"broker", "list"}), 0);
   EXPECT_EQ(console_.output,
             "BROKER  ADDRESS      ZONE  CONTROLLER\n1       broker:9092  z1    yes\n");

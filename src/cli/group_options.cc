@@ -10,7 +10,7 @@ constexpr OptionSpec kResetOptions[] = {
     {.name = "to",
      .value_name = "PLACE",
      .help = "Where to: beginning, end, an offset, -N for the last N records of each partition, or "
-             "a time, as @1700000000000 or 2026-01-31T12:00:00Z. Required."},
+             "a time, as -1h, @1700000000000 or 2026-01-31T12:00:00Z. Required."},
     {.name = "topic",
      .value_name = "NAME",
      .help = "Only this topic, with all its partitions.",
@@ -32,14 +32,19 @@ constexpr CommandSpec kList = {.path = "group list",
                                .examples =
                                    "weir group list\n"
                                    "weir group list --output json | jq -r .group"};
-constexpr CommandSpec kDescribe = with_names({.path = "group describe",
-                                              .summary = "Show state and members of groups.",
-                                              .examples = "weir group describe billing"});
-constexpr CommandSpec kLag =
-    with_names({.path = "group lag",
-                .summary = "Show how far groups are behind, by partition.",
-                .examples = "weir group lag billing\n"
-                            "weir group lag billing --output json | jq -s 'map(.lag) | add'"});
+constexpr CommandSpec kDescribe =
+    with_names_or_all({.path = "group describe",
+                       .summary = "Show state and members of groups, or of all.",
+                       .examples = "weir group describe billing"});
+constexpr CommandSpec kLag = with_names_or_all(
+    {.path = "group lag",
+     .summary = "Show how far groups are behind.",
+     .description =
+         "By partition for the groups that are named; without a name, the sum of each group.\n"
+         "Records that were deleted do not count. Where the group has not committed in a\n"
+         "partition of one of its topics, all records do.",
+     .examples = "weir group lag\nweir group lag billing\n"
+                 "weir group lag billing --output json | jq -s 'map(.lag) | add'"});
 constexpr CommandSpec kReset =
     with_one("NAME", {.path = "group reset",
                       .summary = "Move the committed offsets of a group that has no members.",

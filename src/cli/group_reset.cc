@@ -75,7 +75,7 @@ rt::Task<Result<void>> commit(Session& session, client::GroupClient& group,
   if (!codes) co_return std::unexpected(codes.error());
   for (const auto& [at, code] : *codes) {
     if (code == 0) continue;
-    if (is(code, client::KafkaCode::unknown_member_id))
+    if (client::is(code, client::KafkaError::unknown_member_id))
       co_return fail(ErrorCode::precondition,
                      "the group has members; stop them first (`weir group describe " +
                          group.group() + "` shows them)");
@@ -110,7 +110,7 @@ rt::Task<Result<void>> reset(Session& session, Place place) {
 rt::Task<ExitStatus> reset_group(Session& session) {
   if (!session.settings.has("to"))
     co_return session.refuse({ErrorCode::invalid_argument, "--to is missing: where to?"});
-  Result<Place> place = parse_place(session.settings.text("to"));
+  Result<Place> place = parse_place(session.settings.text("to"), session.cluster.loop().wall_now());
   if (!place)
     co_return session.refuse(
         with_context(place.error(), session.settings.one("to").source).error());

@@ -25,7 +25,7 @@ constexpr CommandSpec kList{.path = "topic list",
 constexpr CommandSpec kCreate{.path = "topic create", .summary = "Create topics."};
 constexpr const CommandSpec* kCommands[] = {&kCreate, &kList};
 
-TEST(Help, NamesEveryOptionItsDefaultAndItsVariable) {
+TEST(Help, names_every_option_its_default_and_its_variable) {
   std::string help = command_help(kList);
   for (const char* part : {"usage: weir topic list", "--output FORM", "Default: text.",
                            "[WEIR_OUTPUT]", "--internal\n", "examples:\n  weir topic list\n"})
@@ -50,7 +50,7 @@ std::string complete(const std::string& line, int word) {
   return out;
 }
 
-TEST(BashCompletion, OffersCommandsOptionsAndValues) {
+TEST(BashCompletion, offers_commands_options_and_values) {
   EXPECT_EQ(complete("weir ''", 1), "topic\n");
   EXPECT_EQ(complete("weir topic ''", 2), "create list\n");
   EXPECT_EQ(complete("weir topic list --", 3), "--output --internal --help\n");
@@ -58,7 +58,7 @@ TEST(BashCompletion, OffersCommandsOptionsAndValues) {
   EXPECT_EQ(complete("weir topic create name --", 4), "--help\n");
 }
 
-TEST(FishAndZshCompletion, ListEveryOption) {
+TEST(FishAndZshCompletion, list_every_option) {
   std::string fish = fish_completion(kCommands);
   EXPECT_NE(fish.find("-l output -r -a 'text json'"), std::string::npos) << fish;
   EXPECT_NE(zsh_completion(kCommands).find("--internal"), std::string::npos);

@@ -6,7 +6,9 @@
 #include "base/units.h"
 #include "cli/bucket_session.h"
 #include "cli/inspect.h"
+#include "engine/log/snapshot_objects.h"
 #include "engine/maintenance/inventory.h"
+#include "objstore/get_by_size.h"
 #include "state/snapshot/snapshot.h"
 
 namespace weir::cli {
@@ -17,7 +19,7 @@ namespace json = boost::json;
 constexpr std::uint64_t kEntriesShown = 10;
 constexpr std::size_t kEntriesRead = 256;
 constexpr std::size_t kEntryBytesRead = 8u << 20;
-/// Of an object that is none of ours.
+/// How much is shown of an object that is not one of ours.
 constexpr std::size_t kBytesShown = 64;
 
 ExitStatus print(BucketSession& session, const Shown& shown) {
@@ -46,12 +48,18 @@ std::string entry_name(const commitlog::CommitLog& log, std::uint64_t position) 
   return log.describe() + " position " + std::to_string(position);
 }
 
+/// A large snapshot goes on in further objects.
+rt::Task<Result<SharedBytes>> get_whole(objstore::ObjectStore& store, const std::string& name) {
+  const bool snapshot = engine::identify(name).kind == engine::ObjectKind::snapshot;
+  return snapshot ? engine::get_snapshot(store, name) : objstore::get_even_if_damaged(store, name);
+}
+
 using Show = Shown (*)(const std::string&, const SharedBytes&);
 
 rt::Task<ExitStatus> inspect_named(BucketSession& session, Show show) {
   ExitStatus status = ExitStatus::success;
   for (const std::string& name : session.names) {
-    auto bytes = co_await session.store.get(name);
+    auto bytes = co_await get_whole(session.store, name);
     if (!bytes) co_return session.fail(with_context(bytes.error(), name).error());
     if (print(session, show(name, *bytes)) != ExitStatus::success) status = ExitStatus::failed;
   }
@@ -64,7 +72,7 @@ rt::Task<Result<std::string>> newest_snapshot(objstore::ObjectStore& store) {
     auto page = co_await store.list("snapshot/", continuation);
     if (!page) co_return std::unexpected(page.error());
     for (const objstore::ObjectInfo& object : page->objects)
-      if (engine::audit::identify(object.name).kind == engine::audit::ObjectKind::snapshot)
+      if (engine::identify(object.name).kind == engine::ObjectKind::snapshot)
         newest = std::max(newest, object.name);  // Positions are zero-padded.
     continuation = page->next;
   } while (!continuation.empty());
@@ -75,16 +83,16 @@ rt::Task<Result<std::string>> newest_snapshot(objstore::ObjectStore& store) {
   co_return newest;
 }
 
-/// By the newest snapshot; none if there is none that can be read.
+/// Takes the topics' names from the newest snapshot; empty if none can be read.
 rt::Task<TopicNames> topic_names(objstore::ObjectStore& store) {
   TopicNames names;
   auto newest = co_await newest_snapshot(store);
   if (!newest) co_return names;
-  auto bytes = co_await store.get(*newest);
+  auto bytes = co_await engine::get_snapshot(store, *newest);
   if (!bytes) co_return names;
   auto state = state::load_snapshot(*bytes);
   if (!state) co_return names;
-  state->visit_topics("", [&](const state::TopicInfo& topic) {
+  state->visit_topics("", [&](const api::TopicInfo& topic) {
     names[topic.id] = topic.name;
     return true;
   });
@@ -120,7 +128,7 @@ rt::Task<ExitStatus> inspect_tail(BucketSession& session) {
   std::uint64_t next = floor->value;
   auto snapshot = co_await newest_snapshot(session.store);
   if (snapshot) {
-    std::uint64_t at = engine::audit::identify(*snapshot).position.value;
+    std::uint64_t at = engine::identify(*snapshot).position.value;
     next = std::max(next, at - std::min(at, kEntriesShown));
   }
   std::deque<std::pair<std::uint64_t, SharedBytes>> last;
@@ -157,18 +165,19 @@ Shown show_object(const std::string& name, const SharedBytes& bytes) {
   if (text.starts_with("WEIRSEG1")) return show_segment(name, bytes);
   if (text.starts_with("WEIRSNP1")) return show_snapshot(name, bytes);
   if (text.starts_with("WEIRLOG1")) return show_entry(name, bytes);
-  auto kind = engine::audit::identify(name).kind;
-  using engine::audit::ObjectKind;
-  if (kind != ObjectKind::foreign && kind != ObjectKind::log_file && kind != ObjectKind::probe)
+  auto kind = engine::identify(name).kind;
+  using engine::ObjectKind;
+  if (kind != ObjectKind::foreign && kind != ObjectKind::log_file && kind != ObjectKind::probe &&
+      kind != ObjectKind::note && kind != ObjectKind::snapshot_part)
     return show_damage(name, bytes.size(),
-                       "it does not begin like a " + std::string(engine::audit::to_string(kind)));
+                       "it does not begin like a " + std::string(engine::to_string(kind)));
   std::string head = to_hex(bytes.view().first(std::min(bytes.size(), kBytesShown)));
   Shown shown;
   shown.json = {{"object", json_text(name)},
-                {"kind", json_text(engine::audit::to_string(kind))},
+                {"kind", json_text(engine::to_string(kind))},
                 {"bytes", bytes.size()},
                 {"head", json_text(head)}};
-  shown.text = name + "\n  " + std::string(engine::audit::to_string(kind)) + " of " +
+  shown.text = name + "\n  " + std::string(engine::to_string(kind)) + " of " +
                std::to_string(bytes.size()) + " bytes, beginning " + head +
                (kind == ObjectKind::log_file ? "; `weir inspect log` shows its entries\n" : "\n");
   return shown;
@@ -183,7 +192,7 @@ rt::Task<ExitStatus> inspect_snapshot(BucketSession& session) {
     if (!newest) co_return session.fail(newest.error());
     name = *newest;
   }
-  auto bytes = co_await session.store.get(name);
+  auto bytes = co_await get_whole(session.store, name);
   if (!bytes) co_return session.fail(with_context(bytes.error(), name).error());
   co_return print(session, show_snapshot(name, *bytes));
 }

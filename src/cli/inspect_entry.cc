@@ -41,7 +41,8 @@ Shown show_entry(const std::string& name, const SharedBytes& bytes, TopicNames& 
   shown.text = name + "\n  entry " + std::to_string(header.position.value) + " of " +
                std::to_string(bytes.size()) + " bytes (" + std::to_string(entry->inline_bytes) +
                " inline), written by " + header.writer.hex() + " at " +
-               utc_text(header.wall.value) + ", nonce " + header.nonce.hex() + "\n";
+               utc_text(header.wall.value) + ", nonce " + header.nonce.hex() + ", level " +
+               std::to_string(header.level.value) + "\n";
   json::array commands;
   for (const state::CommandGroup& group : entry->groups) {
     CommandCounter counter = group.first;
@@ -53,6 +54,7 @@ Shown show_entry(const std::string& name, const SharedBytes& bytes, TopicNames& 
       std::string text = "    " + group.incarnation.hex() + " #" + std::to_string(counter.value) +
                          " " + kind_of(command.type) + ", " + std::to_string(command.body.size()) +
                          " bytes";
+      if (header.level >= state::kLevel2) item["group_inline_bytes"] = group.inline_bytes;
       describe_command(command, header.level, names, item, text);
       commands.push_back(std::move(item));
       shown.text += text + "\n";

@@ -76,7 +76,7 @@ Shown show_segment(const std::string& name, const SharedBytes& bytes) {
   auto view = engine::decode_segment(bytes.view());
   if (!view) return show_damage(name, bytes.size(), view.error().message);
   Shown shown;
-  engine::audit::ObjectIdentity identity = engine::audit::identify(name);
+  engine::ObjectIdentity identity = engine::identify(name);
   shown.json = {{"object", json_text(name)},
                 {"kind", "segment"},
                 {"bytes", bytes.size()},
@@ -85,7 +85,7 @@ Shown show_segment(const std::string& name, const SharedBytes& bytes) {
                 {"shard", view->header.shard}};
   shown.text = name + "\n  segment of " + std::to_string(bytes.size()) + " bytes, written by " +
                view->header.writer.hex() + " at level " + std::to_string(view->header.level.value);
-  if (identity.kind == engine::audit::ObjectKind::segment) {
+  if (identity.kind == engine::ObjectKind::segment) {
     shown.json["born"] = identity.position.value;
     shown.json["counter"] = identity.counter;
     shown.text += ", born at position " + std::to_string(identity.position.value);

@@ -30,9 +30,9 @@ json::array sections_of(const SharedBytes& bytes) {
 
 json::array brokers_of(const state::State& state) {
   json::array out;
-  for (const state::BrokerInfo& broker : state.brokers()) {
+  for (const api::BrokerInfo& broker : state.brokers()) {
     json::array endpoints;
-    for (const state::BrokerEndpoint& endpoint : broker.endpoints)
+    for (const api::BrokerEndpoint& endpoint : broker.endpoints)
       endpoints.push_back(
           json_text(endpoint.listener + "=" + endpoint.host + ":" + std::to_string(endpoint.port)));
     out.push_back(json::object{
@@ -52,7 +52,7 @@ struct TopicSum {
   std::uint64_t spans = 0;
 };
 
-json::object partition_json(const state::State& state, state::PartitionRef at, TopicSum& sum) {
+json::object partition_json(const state::State& state, api::PartitionRef at, TopicSum& sum) {
   auto info = state.partition(at);
   if (!info) return {};
   std::uint64_t spans = 0;
@@ -73,7 +73,7 @@ json::object partition_json(const state::State& state, state::PartitionRef at, T
 
 json::array topics_of(const state::State& state, Table& table) {
   json::array out;
-  state.visit_topics("", [&](const state::TopicInfo& topic) {
+  state.visit_topics("", [&](const api::TopicInfo& topic) {
     json::object configs;
     for (const auto& [key, value] : topic.configs) configs[key] = json_text(value);
     json::array partitions;
@@ -120,11 +120,11 @@ Shown show_snapshot(const std::string& name, const SharedBytes& bytes) {
     return shown;
   }
   state::StateCounts counts = state->counts();
-  shown.json["counts"] =
-      json::object{{"topics", counts.topics},     {"partitions", counts.partitions},
-                   {"spans", counts.spans},       {"inline_objects", counts.inline_objects},
-                   {"segments", counts.segments}, {"producers", counts.producers},
-                   {"brokers", counts.brokers}};
+  shown.json["counts"] = json::object{
+      {"topics", counts.topics},     {"partitions", counts.partitions},
+      {"spans", counts.spans},       {"inline_objects", counts.inline_objects},
+      {"segments", counts.segments}, {"producers", counts.producers},
+      {"brokers", counts.brokers},   {"producer_partitions", counts.producer_partitions}};
   shown.json["horizon"] = state->horizon().value;
   shown.json["placement_epoch"] = state->placement_epoch().value;
   shown.json["brokers"] = brokers_of(*state);

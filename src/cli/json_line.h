@@ -1,4 +1,6 @@
 // One JSON value per line: what `--output json` prints.
+//
+// Tests: commands_test.cc.
 #pragma once
 
 #include <boost/json/fwd.hpp>

@@ -3,6 +3,8 @@
 
 #include <cstddef>
 
+#include "base/time.h"
+
 namespace weir::cli {
 
 inline constexpr std::size_t kInputReadBytes = 64u << 10;
@@ -10,5 +12,9 @@ inline constexpr std::size_t kInputReadBytes = 64u << 10;
 inline constexpr std::size_t kLineBytesMax = 64u << 20;
 /// Output is handed to the system in pieces of this size.
 inline constexpr std::size_t kOutputBufferBytes = 64u << 10;
+/// A longer wait is explained. More than the three seconds that a new group waits for members.
+inline constexpr Duration kSilenceMax = 5s;
+/// The longest wait for optional details, such as the sizes of topics.
+inline constexpr Duration kExtrasWaitMax = 5s;
 
 }  // namespace weir::cli

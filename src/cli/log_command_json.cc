@@ -6,20 +6,7 @@
 
 #include "cli/inspect.h"
 #include "serial/reader.h"
-#include "state/commands/advance_clock.h"
-#include "state/commands/advance_horizon.h"
-#include "state/commands/advance_start.h"
-#include "state/commands/append_spans.h"
-#include "state/commands/commit_offsets.h"
-#include "state/commands/consumer_group_heartbeat.h"
-#include "state/commands/create_partitions.h"
-#include "state/commands/create_topics.h"
-#include "state/commands/delete_topics.h"
-#include "state/commands/genesis.h"
-#include "state/commands/join_group.h"
-#include "state/commands/note_snapshot.h"
-#include "state/commands/register_broker.h"
-#include "state/commands/replace_spans.h"
+#include "state/commands/dispatch.h"
 #include "state/spans.h"
 
 namespace weir::cli {
@@ -49,7 +36,25 @@ struct Out {
   void line(const std::string& words) const { text.append("\n      ").append(words); }
 };
 
+template <class Item>
+void add_guards(const Item& in, json::object& item) {
+  if (in.guard_config_version >= 0) item["guard_config_version"] = in.guard_config_version;
+  if (in.guard_defaults_version >= 0) item["guard_defaults_version"] = in.guard_defaults_version;
+}
+
+void describe_writer(const Uuid& writer, const Out& out) {
+  if (writer.is_nil()) return;
+  out.json["segment_writer"] = json_text(writer.hex());
+  out.line("in a segment written by " + writer.hex());
+}
+
+void describe(const RaiseFeatureLevel& in, const Out& out) {
+  out.json["feature_level"] = in.feature_level;
+  out.line("to level " + std::to_string(in.feature_level));
+}
+
 void describe(const Genesis& in, const Out& out) {
+  out.json["feature_level"] = in.feature_level;
   out.json["cluster_id"] = json_text(in.cluster_id);
   out.line("cluster " + in.cluster_id + ", made at " + utc_text(in.created_ms));
 }
@@ -63,6 +68,7 @@ void describe(const RegisterBroker& in, const Out& out) {
     endpoints.push_back(json_text(address));
   }
   out.json["version"] = json_text(in.software_version);
+  out.json["feature_level_max"] = in.feature_level_max;
   out.json["endpoints"] = std::move(endpoints);
   out.line("version " + in.software_version + ", at" + where);
 }
@@ -106,6 +112,7 @@ void describe(const AdvanceStart& in, const Out& out) {
     json::object item = out.topic_json(at.topic_id);
     item["partition"] = at.partition;
     item["start_offset"] = at.start_offset;
+    add_guards(at, item);
     list.push_back(std::move(item));
     out.line("topic " + out.topic(at.topic_id) + " partition " + std::to_string(at.partition) +
              ": from offset " + std::to_string(at.start_offset));
@@ -168,12 +175,14 @@ void describe(const ReplaceSpans& in, const Out& out) {
     item["partition"] = run.partition;
     item["base_offset"] = run.base_offset;
     item["end_offset"] = run.end_offset;
+    add_guards(run, item);
     list.push_back(std::move(item));
     out.line("topic " + out.topic(run.topic_id) + " partition " + std::to_string(run.partition) +
              ": offsets " + std::to_string(run.base_offset) + " to " +
              std::to_string(run.end_offset - 1));
   }
   out.json["segment_bytes"] = in.segment_bytes;
+  describe_writer(in.segment_writer, out);
   out.json["runs"] = std::move(list);
 }
 
@@ -196,12 +205,14 @@ void describe(const AppendSpans& in, const std::vector<state::NewSpan>& spans, c
       item["producer_id"] = span.run->producer.value;
       item["producer_epoch"] = span.run->epoch.value;
       item["first_sequence"] = span.run->first_sequence;
+      if (span.run->resumes) item["resumes"] = true;
     }
     list.push_back(std::move(item));
     out.line("topic " + out.topic(span.at.topic) + " partition " +
              std::to_string(span.at.partition.value) + ": " + std::to_string(span.records) +
              " records, " + std::to_string(span.bytes) + " bytes");
   }
+  if (!is_inline) describe_writer(in.segment_writer, out);
   out.json["spans"] = std::move(list);
 }
 
@@ -212,28 +223,20 @@ bool decode_body(const state::EncodedCommand& encoded, FeatureLevel level, Comma
          decode(command, reader, static_cast<std::int16_t>(level.value));
 }
 
-/// Whether it is this command; if so, it is described.
+/// Returns false if the body does not decode. A command without a `describe` is not decoded.
 template <class Command>
-bool is_described(const state::EncodedCommand& encoded, FeatureLevel level, const Out& out,
-                  bool& decodes) {
-  if (encoded.type != Command::kType) return false;
-  Command command;
-  decodes = decode_body(encoded, level, command);
+bool decode_and_describe(const state::EncodedCommand& encoded, FeatureLevel level, Command& command,
+                         const Out& out) {
   if constexpr (std::is_same_v<Command, AppendSpans>) {
     std::vector<state::NewSpan> spans;
-    decodes = decodes && state::decode_spans(command.columns.view(), spans);
-    if (decodes) describe(command, spans, out);
-  } else {
-    if (decodes) describe(command, out);
+    if (!decode_body(encoded, level, command)) return false;
+    if (!state::decode_spans(command.columns.view(), spans)) return false;
+    describe(command, spans, out);
+  } else if constexpr (requires { describe(command, out); }) {
+    if (!decode_body(encoded, level, command)) return false;
+    describe(command, out);
   }
   return true;
-}
-
-template <class... Commands>
-bool describe_any(const state::EncodedCommand& encoded, FeatureLevel level, const Out& out) {
-  bool decodes = true;
-  (void)(is_described<Commands>(encoded, level, out, decodes) || ...);
-  return decodes;
 }
 
 }  // namespace
@@ -258,13 +261,11 @@ std::string utc_text(std::int64_t millis) {
 
 void describe_command(const state::EncodedCommand& encoded, FeatureLevel level, TopicNames& names,
                       json::object& out, std::string& text) {
-  if (describe_any<AppendSpans, CommitOffsets, CreateTopics, DeleteTopics, CreatePartitions,
-                   AdvanceStart, NoteSnapshot, AdvanceHorizon, AdvanceClock, Genesis,
-                   RegisterBroker, JoinGroup, ConsumerGroupHeartbeat, ReplaceSpans>(
-          encoded, level, Out{out, text, names}))
-    return;
-  out["problem"] = "does not decode";
-  text += ", does not decode";
+  dispatch(encoded.type, [&](auto command) {
+    if (decode_and_describe(encoded, level, command, Out{out, text, names})) return;
+    out["problem"] = "does not decode";
+    text += ", does not decode";
+  });
 }
 
 }  // namespace weir::cli

@@ -44,9 +44,13 @@ Result<void> check_choice(const OptionSpec& option, std::string_view value) {
 }
 
 Result<void> check_url(std::string_view value) {
+  // A bare word is no path: it may be a bucket, and a broker would found an empty cluster there.
+  if (value.starts_with('/') || value.starts_with('.')) return {};
   std::size_t colon = value.find("://");
   if (colon == std::string_view::npos || colon == 0)
-    return wrong(value, "is not a URL; write it as SCHEME://…, for example file:///var/lib/weir");
+    return wrong(value,
+                 "is not a URL or a path; write SCHEME://…, as in s3://bucket, or a directory as "
+                 "/var/lib/weir or ./data");
   return {};
 }
 
@@ -67,6 +71,9 @@ Result<void> check_value(const OptionSpec& option, std::string_view value) {
     case OptionKind::size: return outcome_of(parse_size(value));
     case OptionKind::duration: return outcome_of(parse_duration(value));
     case OptionKind::url: return check_url(value);
+    case OptionKind::http_url:
+      if (value.starts_with("http://") || value.starts_with("https://")) return {};
+      return wrong(value, "is no address for HTTP; write it as http://localhost:9093");
     case OptionKind::choice: return check_choice(option, value);
   }
   return {};

@@ -1,4 +1,6 @@
 // Checks of one option value by its kind.
+//
+// Tests: commands_test.cc.
 #pragma once
 
 #include <string_view>
@@ -8,7 +10,7 @@
 
 namespace weir::cli {
 
-/// Errors: invalid_argument: what is wrong with `value` and what would be right.
+/// Fails with invalid_argument, saying what is wrong with `value` and what would be right.
 Result<void> check_value(const OptionSpec& option, std::string_view value);
 
 }  // namespace weir::cli

@@ -31,6 +31,13 @@ std::string environment_name(const OptionSpec& option) {
   return name;
 }
 
+std::vector<const OptionSpec*> CommandSpec::all_options() const {
+  std::vector<const OptionSpec*> all;
+  for (std::span<const OptionSpec> table : {options, common})
+    for (const OptionSpec& option : table) all.push_back(&option);
+  return all;
+}
+
 const OptionSpec* CommandSpec::find(std::string_view name) const {
   for (std::span<const OptionSpec> table : {options, common})
     for (const OptionSpec& option : table)

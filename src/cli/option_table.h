@@ -3,6 +3,8 @@
 // One table per command gives its parser, its environment variables, its --help, its shell
 // completion and the sources shown by --print-config, so none of them can be forgotten. Tables are
 // constants; nothing here registers itself anywhere.
+//
+// Tests: arguments_test.cc.
 #pragma once
 
 #include <cstddef>
@@ -10,6 +12,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace weir::cli {
 
@@ -20,7 +23,8 @@ enum class OptionKind : std::uint8_t {
   integer,   // a whole number within [least, most]
   size,      // 256MiB
   duration,  // 7d, forever
-  url,       // ${VAR} is expanded; must have a scheme
+  url,       // ${VAR} is expanded; has a scheme, or is a path
+  http_url,  // ${VAR} is expanded; HOST:PORT becomes http://HOST:PORT
   choice,    // one of `choices`
   file,      // a path
 };
@@ -33,30 +37,32 @@ enum class Repeat : std::uint8_t {
 };
 
 struct OptionSpec {
-  /// Without the dashes.
+  /// The option's name, without the dashes.
   std::string_view name;
   OptionKind kind = OptionKind::text;
-  /// For --help, as "HOST:PORT".
+  /// What --help calls the value, such as "HOST:PORT".
   std::string_view value_name;
   std::string_view help;
-  /// Applies when no source has a value; empty = none.
+  /// The default, which applies when no source has a value; empty if there is none.
   std::string_view fallback = {};
   /// How --help describes the default where it is not a constant.
   std::string_view fallback_note = {};
-  /// Separated by '|'.
+  /// The allowed values, separated by '|'.
   std::string_view choices = {};
   Repeat repeat = Repeat::last;
-  /// Between several values in the environment and in a file.
+  /// What stands between several values in the environment and in a file.
   char separator = ',';
-  std::int64_t least = INT64_MIN;  // of a text: 1 if it may not be empty
+  std::int64_t least = INT64_MIN;  // for a text option, 1 means that it may not be empty
   std::int64_t most = INT64_MAX;
   /// Whether WEIR_<NAME> and a configuration file may set it.
   bool from_environment = false;
-  /// Shown masked by --print-config.
+  /// Whether --print-config masks the value.
   bool secret = false;
+  /// The short form, such as 'b' for -b; 0 if there is none.
+  char letter = 0;
 };
 
-/// "flush-interval-max" -> "WEIR_FLUSH_INTERVAL_MAX".
+/// Turns "flush-interval-max" into "WEIR_FLUSH_INTERVAL_MAX".
 std::string environment_name(const OptionSpec& option);
 
 struct CommandSpec {
@@ -65,17 +71,19 @@ struct CommandSpec {
   std::string_view summary;
   /// Paragraphs for --help.
   std::string_view description = {};
-  /// For the usage line: "NAME…"; empty = none.
+  /// The positional arguments in the usage line, such as "NAME…"; empty if there are none.
   std::string_view positionals = {};
   std::size_t positionals_min = 0;
   std::size_t positionals_max = 0;
   std::span<const OptionSpec> options = {};
   /// Options that several commands have in common.
   std::span<const OptionSpec> common = {};
-  /// Lines for --help.
+  /// Example command lines for --help.
   std::string_view examples = {};
 
-  /// Null if there is none of that name.
+  /// Returns the command's own options and the common ones.
+  std::vector<const OptionSpec*> all_options() const;
+  /// Returns the option of that name, or null.
   const OptionSpec* find(std::string_view name) const;
 };
 

@@ -34,11 +34,11 @@ ExitStatus end(Session& session, const Result<void>& printed) {
 
 rt::Task<ExitStatus> perf_produce(Session& session, rt::Network& network) {
   Result<perf::ProduceOptions> options = perf_produce_options(session);
-  if (!options) co_return session.fail(options.error());
+  if (!options) co_return session.refuse(options.error());
   const bool raw = session.settings.flag("raw");
   if (session.settings.has("partitions-per-request")) {
     if (!raw)
-      co_return session.fail(
+      co_return session.refuse(
           {ErrorCode::invalid_argument, "--partitions-per-request is for --raw alone"});
     options->partitions_per_request =
         narrow<std::size_t>(session.settings.integer("partitions-per-request"));
@@ -62,7 +62,7 @@ rt::Task<ExitStatus> perf_produce(Session& session, rt::Network& network) {
 
 rt::Task<ExitStatus> perf_consume(Session& session, rt::Network& network) {
   Result<perf::Amount> amount = perf_amount(session.settings, std::nullopt);
-  if (!amount) co_return session.fail(amount.error());
+  if (!amount) co_return session.refuse(amount.error());
   const perf::ConsumeOptions options{
       .topic = session.names.front(), .amount = *amount, .timeout = perf_timeout(session.settings)};
   perf::Links links(session.cluster, network);
@@ -81,15 +81,15 @@ rt::Task<ExitStatus> perf_consume(Session& session, rt::Network& network) {
 
 rt::Task<ExitStatus> perf_e2e(Session& session, rt::Network& network) {
   Result<perf::ProduceOptions> options = perf_produce_options(session);
-  if (!options) co_return session.fail(options.error());
+  if (!options) co_return session.refuse(options.error());
   options->stamps = true;
   if (options->payload.value_bytes < perf::kStampBytes)
-    co_return session.fail(
+    co_return session.refuse(
         {ErrorCode::invalid_argument, "--record-bytes: a record needs 8 bytes, to hold its time"});
   if (options->bytes_per_second == 0)
-    co_return session.fail({ErrorCode::invalid_argument,
-                            "--rate is needed: without it records wait for each other, and only "
-                            "the length of the queue would be measured"});
+    co_return session.refuse({ErrorCode::invalid_argument,
+                              "--rate is needed: without it records wait for each other, and only "
+                              "the length of the queue would be measured"});
   perf::Links producing(session.cluster, network), consuming(session.cluster, network);
   Result<perf::EndToEndOutcome> outcome;
   Result<void> opened = co_await open_links(session, producing);
@@ -112,10 +112,10 @@ rt::Task<ExitStatus> perf_connect(Session& session, rt::Network& network) {
   const Settings& settings = session.settings;
   std::optional<Duration> hold = settings.duration("hold");
   if (!hold)
-    co_return session.fail(
+    co_return session.refuse(
         {ErrorCode::invalid_argument, "--hold forever would never print anything"});
   Result<client::ClusterOptions> cluster = cluster_of(settings);
-  if (!cluster) co_return session.fail(cluster.error());
+  if (!cluster) co_return session.refuse(cluster.error());
   const perf::ConnectOptions options{
       .bootstrap = std::move(cluster->bootstrap),
       .connections = narrow<std::size_t>(settings.integer("connections")),

@@ -1,4 +1,6 @@
 // `weir perf …`: loads a cluster and measures it; the load itself is in `perf`.
+//
+// Tests: tests/e2e/test_command_line.py.
 #pragma once
 
 #include "cli/session.h"
@@ -14,7 +16,7 @@ struct PerfCommand {
   rt::Task<ExitStatus> (*run)(Session& session, rt::Network& network) = nullptr;
 };
 
-/// All of them, in the order of --help.
+/// Returns all `weir perf` commands, in the order of --help.
 std::vector<PerfCommand> perf_commands();
 
 rt::Task<ExitStatus> perf_produce(Session& session, rt::Network& network);
@@ -22,21 +24,22 @@ rt::Task<ExitStatus> perf_consume(Session& session, rt::Network& network);
 rt::Task<ExitStatus> perf_e2e(Session& session, rt::Network& network);
 rt::Task<ExitStatus> perf_connect(Session& session, rt::Network& network);
 
-/// From the options of `weir perf produce` and `weir perf e2e`. Errors: invalid_argument,
+/// Reads the options of `weir perf produce` and `weir perf e2e`. Errors: invalid_argument,
 /// unsupported.
 Result<perf::ProduceOptions> perf_produce_options(const Session& session);
-/// --bytes and --duration; without either `fallback`. Errors: invalid_argument.
+/// Reads --bytes and --duration; if neither is given, `fallback` is the duration. Errors:
+/// invalid_argument.
 Result<perf::Amount> perf_amount(const Settings& settings, std::optional<Duration> fallback);
-/// --timeout; a day for `forever`.
+/// Reads --timeout; `forever` counts as a day.
 Duration perf_timeout(const Settings& settings);
 
 /// What is printed of a run. `what` is the subcommand.
 struct PerfReport {
   std::string_view what;
-  /// "records", "connections".
+  /// What is counted: "records" or "connections".
   std::string_view unit = "records";
   const perf::Outcome& outcome;
-  /// End to end: of the acknowledgements.
+  /// In an end-to-end run, the producer's outcome, which times the acknowledgements.
   const perf::Outcome* produced = nullptr;
 };
 Result<void> print_perf(Session& session, const PerfReport& report);

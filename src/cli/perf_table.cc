@@ -47,6 +47,10 @@ constexpr OptionSpec kRate = {.name = "rate",
                               .value_name = "SIZE",
                               .help = "Keys and values per second, as 10MB.",
                               .fallback_note = "as fast as possible"};
+constexpr OptionSpec kRequiredRate = {.name = "rate",
+                                      .kind = OptionKind::size,
+                                      .value_name = "SIZE",
+                                      .help = "Keys and values per second, as 10MB. Required."};
 constexpr OptionSpec kKeys = {.name = "keys",
                               .kind = OptionKind::choice,
                               .value_name = "none|uniform|zipf",
@@ -108,10 +112,10 @@ constexpr OptionSpec kProduceOptions[] = {
     kBatchBytes, kPayload,     kKeys,  kKeyCount,   kCodec,      kAcks,
     kLinger,     kWindow,      kRaw,   kPerRequest, kIdempotent, kTransactions};
 constexpr OptionSpec kConsumeOptions[] = {kConnections, kBytes, kDuration};
-constexpr OptionSpec kEndToEndOptions[] = {kPartitions, kConnections, kBytes,      kDuration,
-                                           kRate,       kRecordBytes, kBatchBytes, kPayload,
-                                           kKeys,       kKeyCount,    kCodec,      kAcks,
-                                           kLinger,     kWindow,      kIdempotent, kTransactions};
+constexpr OptionSpec kEndToEndOptions[] = {kPartitions,   kConnections, kBytes,      kDuration,
+                                           kRequiredRate, kRecordBytes, kBatchBytes, kPayload,
+                                           kKeys,         kKeyCount,    kCodec,      kAcks,
+                                           kLinger,       kWindow,      kIdempotent, kTransactions};
 constexpr OptionSpec kConnectOptions[] = {
     {.name = "connections",
      .kind = OptionKind::integer,
@@ -149,7 +153,8 @@ constexpr CommandSpec kConsume =
                        .summary = "Measure how fast a cluster gives records.",
                        .description =
                            "Reads from the beginning; without --duration it ends where the topic\n"
-                           "ended at the start. Batches are walked, not decoded.",
+                           "ended at the start. Batches are walked, not decoded. Time spent\n"
+                           "waiting after the last record is not counted.",
                        .options = kConsumeOptions,
                        .examples = "weir perf consume load --connections 8 --output json"});
 constexpr CommandSpec kEndToEnd = with_one(

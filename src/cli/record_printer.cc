@@ -36,7 +36,7 @@ bool is_utf8(std::string_view text) {
   return true;
 }
 
-/// `name`: a string or null; bytes that are no text go to `name`_base64.
+/// Adds `name` as a string or null; bytes that are no text go to `name`_base64.
 void add(json::object& object, std::string_view name, const std::optional<Bytes>& bytes) {
   std::string_view text = bytes ? as_text(*bytes) : std::string_view();
   if (!bytes)
@@ -90,6 +90,7 @@ std::string RecordPrinter::line(const client::TopicPartition& at,
         break;
       case Field::offset: text.append(std::to_string(record.offset.value)); break;
       case Field::timestamp: text.append(std::to_string(record.timestamp.value)); break;
+      case Field::time: text.append(format_utc(record.timestamp)); break;
       case Field::headers: text.append(headers_text(record)); break;
       case Field::partition: text.append(std::to_string(at.partition.value)); break;
     }

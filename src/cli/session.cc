@@ -1,5 +1,6 @@
 #include "cli/session.h"
 
+#include "base/units.h"
 #include "client/bootstrap.h"
 
 namespace weir::cli {
@@ -10,14 +11,16 @@ constexpr OptionSpec kClusterOptions[] = {
      .value_name = "HOST:PORT[,…]",
      .help = "Brokers to ask first.",
      .fallback = "localhost:9092",
-     .from_environment = true},
+     .from_environment = true,
+     .letter = 'b'},
     {.name = "output",
      .kind = OptionKind::choice,
      .value_name = "text|json",
      .help = "For people, or one JSON value per line for programs.",
      .fallback = "text",
      .choices = "text|json",
-     .from_environment = true},
+     .from_environment = true,
+     .letter = 'o'},
     {.name = "timeout",
      .kind = OptionKind::duration,
      .value_name = "DURATION",
@@ -25,6 +28,18 @@ constexpr OptionSpec kClusterOptions[] = {
      .fallback = "30s",
      .from_environment = true},
 };
+
+/// A value that is not a whole number of milliseconds or bytes is left for the broker to check.
+std::string without_units(std::string_view key, const std::string& value) {
+  if (value == "forever" && (key == "retention.ms" || key == "log.retention.ms")) return "-1";
+  if (key.ends_with(".ms")) {
+    const std::optional<Duration> time = parse_duration(value).value_or(std::nullopt);
+    if (time && *time % 1ms == Duration(0)) return std::to_string(*time / 1ms);
+  }
+  if (key.ends_with(".bytes"))
+    if (Result<std::uint64_t> size = parse_size(value)) return std::to_string(*size);
+  return value;
+}
 
 }  // namespace
 
@@ -35,19 +50,23 @@ MonoTime Session::deadline() const {
   return timeout ? cluster.loop().now() + *timeout : MonoTime::max();
 }
 
+void Session::note(const std::string& sentence) const {
+  console.err("weir " + std::string(settings.command().path) + ": " + sentence + "\n");
+}
+
 ExitStatus Session::fail(const Error& error, const Advice& advice) const {
-  // The reader of our output has gone, or Ctrl-C: who did that knows.
+  // The reader of our output has gone, or the user pressed Ctrl-C; neither needs a message.
   if (error.is(ErrorCode::cancelled)) return ExitStatus::failed;
-  std::string line = "weir " + std::string(settings.command().path) + ": " + error.message;
+  std::string line = error.message;
   if (line.ends_with('.')) line.pop_back();
   std::string_view next = next_step(error, cluster.has_answered(), advice);
   if (!next.empty()) line.append("; ").append(next);
-  console.err(line + "\n");
+  note(line);
   return ExitStatus::failed;
 }
 
 ExitStatus Session::refuse(const Error& error) const {
-  console.err("weir " + std::string(settings.command().path) + ": " + error.message + "\n");
+  note(error.message);
   return ExitStatus::usage;
 }
 
@@ -87,6 +106,16 @@ Result<std::pair<std::string, std::string>> parse_pair(const Setting& setting) {
     return weir::fail(ErrorCode::invalid_argument,
                       setting.source + ": '" + setting.text + "' is not of the form key=value");
   return std::pair{setting.text.substr(0, equals), setting.text.substr(equals + 1)};
+}
+
+Result<std::vector<std::pair<std::string, std::string>>> config_pairs(const Settings& settings) {
+  std::vector<std::pair<std::string, std::string>> pairs;
+  for (const Setting& setting : settings.all("config")) {
+    auto pair = parse_pair(setting);
+    if (!pair) return std::unexpected(pair.error());
+    pairs.emplace_back(pair->first, without_units(pair->first, pair->second));
+  }
+  return pairs;
 }
 
 }  // namespace weir::cli

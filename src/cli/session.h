@@ -1,4 +1,6 @@
 // Session: what every administrative command is handed: its settings, the console, and a cluster.
+//
+// Tests: commands_test.cc.
 #pragma once
 
 #include <span>
@@ -20,7 +22,8 @@ struct Advice {
   std::string_view precondition = {};
 };
 
-/// All of it outlives the command's task. Ctrl-C is `cluster.shut()`: calls fail with `cancelled`.
+/// Everything referenced here outlives the command's task. Ctrl-C is `cluster.shut()`: calls fail
+/// with `cancelled`.
 struct Session {
   const Settings& settings;
   const std::vector<std::string>& names;
@@ -31,9 +34,11 @@ struct Session {
   bool json() const { return settings.text("output") == "json"; }
   /// When the command's requests are overdue (--timeout).
   MonoTime deadline() const;
-  /// Prints "weir PATH: …" to standard error and gives the status for what the cluster did not do.
+  /// Prints "weir PATH: …" to standard error.
+  void note(const std::string& sentence) const;
+  /// Prints the error, and returns the status for something that the cluster did not do.
   ExitStatus fail(const Error& error, const Advice& advice = {}) const;
-  /// The same for a command line that is wrong, whatever the cluster is like.
+  /// Prints the error, and returns the status for a wrong command line.
   ExitStatus refuse(const Error& error) const;
 };
 
@@ -45,19 +50,24 @@ struct Command {
   bool drains = false;
 };
 
-/// All of them, in the order of --help.
+/// Returns all commands that talk to a cluster, in the order of --help.
 std::vector<Command> cluster_commands();
 
-/// --bootstrap, --output, --timeout: the options that all of them have.
+/// Returns the options that these commands share: --bootstrap, --output and --timeout.
 std::span<const OptionSpec> cluster_options();
 
 /// The cluster that the settings name. Errors: invalid_argument.
 Result<client::ClusterOptions> cluster_of(const Settings& settings);
 
-/// What to do next, for people; may be empty. `answered`: whether any broker ever has.
+/// Tells the user what to do next; may be empty. `answered` says whether any broker has ever
+/// answered.
 std::string_view next_step(const Error& error, bool answered, const Advice& advice);
 
-/// "key=value". Errors: invalid_argument, with `option` in the message.
+/// Parses "key=value". Errors: invalid_argument, with `option` in the message.
 Result<std::pair<std::string, std::string>> parse_pair(const Setting& setting);
+
+/// The pairs of --config. Values of `….ms` and `….bytes` may have units, as 1h and 2GiB, which
+/// become the numbers that brokers take. Errors: invalid_argument.
+Result<std::vector<std::pair<std::string, std::string>>> config_pairs(const Settings& settings);
 
 }  // namespace weir::cli

@@ -73,11 +73,14 @@ std::vector<Setting> choose(const OptionSpec& option, std::vector<std::vector<Se
 }
 
 Result<void> finish(const OptionSpec& option, Setting& value, const SettingSources& sources) {
-  if (option.kind == OptionKind::url && value.source != "default") {
+  const bool is_http = option.kind == OptionKind::http_url;
+  if ((option.kind == OptionKind::url || is_http) && value.source != "default") {
     Result<std::string> expanded =
         expand_variables(value.text, sources.environment, sources.dotenv);
     if (!expanded) return with_context(expanded.error(), value.source);
     value.text = std::move(*expanded);
+    if (is_http && !value.text.empty() && !value.text.contains("://"))
+      value.text.insert(0, "http://");
   }
   if (Result<void> checked = check_value(option, value.text); !checked)
     return with_context(checked.error(), value.source);

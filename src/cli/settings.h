@@ -35,15 +35,16 @@ struct SettingSources {
   const Arguments& arguments;
   const Environment& environment;
   const Environment& dotenv;
-  /// Empty when there is no file.
+  /// The entries of the configuration file; empty when there is no file.
   const std::vector<FileEntry>& file;
   std::string_view file_name = {};
 };
 
 struct Setting {
-  /// As it is used: after ${VAR} expansion.
+  /// The value as it is used: after ${VAR} expansion.
   std::string text;
-  /// "--memory", "WEIR_MEMORY", "WEIR_MEMORY in .env", "weir.properties line 3", "default".
+  /// Where the value came from: "--memory", "WEIR_MEMORY", "WEIR_MEMORY in .env",
+  /// "weir.properties line 3", "default".
   std::string source;
 };
 
@@ -51,16 +52,17 @@ class Settings {
  public:
   explicit Settings(const CommandSpec& command) : command_(command) {}
 
-  /// No values if none was given and there is no default. The option must be in the table.
+  /// Returns an option's values; there are none if it was not given and has no default. The option
+  /// must be in the table.
   const std::vector<Setting>& all(std::string_view option) const;
   bool has(std::string_view option) const { return !all(option).empty(); }
-  /// The rest are for options that have a value.
+  /// The accessors below are for options that have a value.
   const Setting& one(std::string_view option) const;
   const std::string& text(std::string_view option) const { return one(option).text; }
   bool flag(std::string_view option) const;
   std::int64_t integer(std::string_view option) const;
   std::uint64_t size(std::string_view option) const;
-  /// Nothing = forever.
+  /// Returns a duration, or nothing for `forever`.
   std::optional<Duration> duration(std::string_view option) const;
 
   const CommandSpec& command() const { return command_; }
@@ -74,13 +76,13 @@ class Settings {
 /// Errors: invalid_argument: what is wrong, where it came from, what to do.
 Result<Settings> resolve_settings(const CommandSpec& command, const SettingSources& sources);
 
-/// "name = value  # source" for every option; secrets are masked. `computed`: what an option that
-/// was not given comes to on this machine.
+/// Lists "name = value # source" for every option, with secrets masked. `computed` holds what the
+/// options that were not given come to at run time.
 std::string describe_settings(const Settings& settings,
                               const std::map<std::string_view, std::string>& computed = {});
 
-/// `text` without passwords: user information and telling query parameters of a URL, and values
-/// whose key names a secret.
+/// Returns `text` without passwords: user information and telling query parameters of a URL, and
+/// values whose key names a secret.
 std::string mask_secrets(std::string_view text);
 
 /// Replaces each ${VAR} by its value. Errors: invalid_argument (unknown variable, no closing

@@ -59,7 +59,7 @@ struct Inputs {
   }
 };
 
-TEST(Settings, StrongerSourcesWinAndAreNamed) {
+TEST(Settings, stronger_sources_win_and_are_named) {
   Inputs in;
   auto memory = [&in] { return in.resolve().value().one("memory"); };
   EXPECT_EQ(memory().source, "default");
@@ -75,13 +75,13 @@ TEST(Settings, StrongerSourcesWinAndAreNamed) {
   EXPECT_EQ(memory().text, "6MiB");
 }
 
-TEST(Settings, AnEmptyVariableCountsAsUnset) {
+TEST(Settings, an_empty_variable_counts_as_unset) {
   Inputs in;
   in.environment["WEIR_MEMORY"] = "";
   EXPECT_EQ(in.resolve()->one("memory").source, "default");
 }
 
-TEST(Settings, AListComesWhollyFromItsStrongestSource) {
+TEST(Settings, a_list_comes_wholly_from_its_strongest_source) {
   Inputs in;
   in.environment["WEIR_LISTEN"] = "a:1,b:2";
   EXPECT_EQ(in.resolve()->all("listen").size(), 2u);
@@ -90,7 +90,7 @@ TEST(Settings, AListComesWhollyFromItsStrongestSource) {
   EXPECT_EQ(in.resolve()->text("listen"), "c:3");
 }
 
-TEST(Settings, MergedOptionsComeWeakestFirst) {
+TEST(Settings, merged_options_come_weakest_first) {
   Inputs in;
   in.environment["WEIR_SET"] = "a=1;b=x,y";
   in.file = {{"set", "c=3", 1}};
@@ -101,13 +101,13 @@ TEST(Settings, MergedOptionsComeWeakestFirst) {
   EXPECT_EQ(texts, (std::vector<std::string>{"c=3", "a=1", "b=x,y", "a=2"}));
 }
 
-TEST(Settings, OptionsThatAreNotForTheEnvironmentIgnoreIt) {
+TEST(Settings, options_that_are_not_for_the_environment_ignore_it) {
   Inputs in;
   in.environment["WEIR_LANES"] = "7";
   EXPECT_FALSE(in.resolve()->has("lanes"));
 }
 
-TEST(Settings, UrlsExpandVariables) {
+TEST(Settings, urls_expand_variables) {
   Inputs in;
   in.environment["BUCKET"] = "prod";
   in.dotenv["BUCKET"] = "other";
@@ -116,7 +116,7 @@ TEST(Settings, UrlsExpandVariables) {
   EXPECT_EQ(in.resolve()->text("store"), "s3://prod/x?region=eu-1");
 }
 
-TEST(Settings, ABadValueIsNamedWithItsSource) {
+TEST(Settings, a_bad_value_is_named_with_its_source) {
   struct Case {
     Inputs in;
     std::vector<const char*> parts;
@@ -141,7 +141,7 @@ TEST(Settings, ABadValueIsNamedWithItsSource) {
   }
 }
 
-TEST(Settings, AreDescribedWithSourcesAndWithoutSecrets) {
+TEST(Settings, are_described_with_sources_and_without_secrets) {
   Inputs in;
   in.words = {"--store", "s3://id:hunter2@bucket/p?region=x&secret_key=hunter2", "--set",
               "ssl.key.password=hunter2"};
@@ -153,12 +153,12 @@ TEST(Settings, AreDescribedWithSourcesAndWithoutSecrets) {
   EXPECT_NE(text.find("memory = 1GiB  # default"), std::string::npos) << text;
 }
 
-TEST(MaskSecrets, HidesWhatStandsInAQuery) {
+TEST(MaskSecrets, hides_what_stands_in_a_query) {
   EXPECT_EQ(mask_secrets("s3://b/p?endpont=x&session_token=hunter2&proxy=http://a:hunter2@p:1"),
             "s3://b/p?endpont=x&session_token=********&proxy=********");
 }
 
-TEST(MaskSecrets, LeavesHarmlessTextAlone) {
+TEST(MaskSecrets, leaves_harmless_text_alone) {
   for (const char* text : {"file:///var/lib/weir", "localhost:9092", "s3://b?path_style=true"})
     EXPECT_EQ(mask_secrets(text), text);
 }

@@ -28,7 +28,7 @@ const std::string* find_variable(std::string_view name, const Environment& envir
   return nullptr;
 }
 
-/// "key=value" pairs with '&' between.
+/// Masks the secrets among "key=value" pairs that are separated by '&'.
 std::string mask_query(std::string_view query) {
   std::string out;
   while (!query.empty()) {

@@ -1,7 +1,11 @@
 // Table: aligned columns for people.
+//
+// Tests: commands_test.cc.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace weir::cli {
@@ -10,11 +14,14 @@ class Table {
  public:
   explicit Table(std::vector<std::string> head) { rows_.push_back(std::move(head)); }
   void add(std::vector<std::string> row) { rows_.push_back(std::move(row)); }
-  /// One line per row; the last column is not padded.
+  /// Renders one line per row; the last column is not padded.
   std::string text() const;
 
  private:
   std::vector<std::vector<std::string>> rows_;
 };
+
+/// Puts a count before a noun: "1 topic", "2 topics".
+std::string counted(std::uint64_t count, std::string_view noun);
 
 }  // namespace weir::cli

@@ -1,67 +1,14 @@
-// weir topic create, list, describe, alter and delete.
+// weir topic create, alter and delete.
 #include "cli/topic_commands.h"
 
 #include <algorithm>
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
 
 #include "base/narrow.h"
-#include "cli/json_line.h"
 #include "cli/report.h"
-#include "cli/table.h"
 #include "client/admin_client.h"
 
 namespace weir::cli {
 namespace {
-
-namespace json = boost::json;
-
-Result<std::vector<std::pair<std::string, std::string>>> config_pairs(const Settings& settings) {
-  std::vector<std::pair<std::string, std::string>> pairs;
-  for (const Setting& setting : settings.all("config")) {
-    auto pair = parse_pair(setting);
-    if (!pair) return std::unexpected(pair.error());
-    pairs.push_back(std::move(*pair));
-  }
-  return pairs;
-}
-
-rt::Task<Result<void>> describe_one(Session& session, std::string name) {
-  client::AdminClient admin(session.cluster);
-  session.cluster.forget(name);
-  auto topic = co_await session.cluster.topic(name, session.deadline());
-  if (!topic) co_return std::unexpected(topic.error());
-  auto configs = co_await admin.describe_configs({.name = name}, session.deadline());
-  if (!configs) co_return std::unexpected(configs.error());
-  if (session.json()) {
-    json::array partitions;
-    for (const auto& partition : topic->partitions)
-      partitions.push_back(json::object{{"partition", partition.index.value},
-                                        {"leader", partition.leader.value},
-                                        {"leader_epoch", partition.epoch.value}});
-    json::object values;
-    for (const auto& config : *configs)
-      values[config.name] =
-          config.value ? json::value(json_text(*config.value)) : json::value(nullptr);
-    co_return print_json(session, {{"topic", json_text(topic->name)},
-                                   {"id", json_text(topic->id.hex())},
-                                   {"partitions", std::move(partitions)},
-                                   {"configs", std::move(values)}});
-  }
-  std::string out = topic->name + "\n  id: " + topic->id.hex() + "\n";
-  for (const auto& config : *configs)
-    if (!config.is_default)
-      out.append("  ")
-          .append(config.name)
-          .append(": ")
-          .append(config.value.value_or("(secret)"))
-          .append("\n");
-  Table table({"  PARTITION", "LEADER", "EPOCH", "REPLICAS"});
-  for (const auto& partition : topic->partitions)
-    table.add({"  " + std::to_string(partition.index.value), std::to_string(partition.leader.value),
-               std::to_string(partition.epoch.value), std::to_string(partition.replicas.size())});
-  co_return session.console.out(out + table.text());
-}
 
 rt::Task<Result<void>> alter_one(Session& session, std::string name,
                                  std::vector<client::ConfigChange> changes) {
@@ -98,31 +45,6 @@ rt::Task<ExitStatus> create_topics(Session& session) {
   std::optional<ErrorCode> accepted;
   if (session.settings.flag("if-not-exists")) accepted = ErrorCode::already_exists;
   co_return report(session, *outcomes, {"topic", "created", accepted, {}});
-}
-
-rt::Task<ExitStatus> list_topics(Session& session) {
-  auto topics = co_await session.cluster.topics(session.deadline());
-  if (!topics) co_return session.fail(topics.error());
-  Table table({"TOPIC", "PARTITIONS"});
-  for (const client::TopicMetadata& topic : *topics) {
-    if (session.json())
-      (void)print_json(session, {{"topic", json_text(topic.name)},
-                                 {"id", json_text(topic.id.hex())},
-                                 {"partitions", topic.partitions.size()},
-                                 {"internal", topic.internal}});
-    table.add({topic.name, std::to_string(topic.partitions.size())});
-  }
-  if (!session.json()) (void)session.console.out(table.text());
-  co_return ExitStatus::success;
-}
-
-rt::Task<ExitStatus> describe_topics(Session& session) {
-  ExitStatus status = ExitStatus::success;
-  for (const std::string& name : session.names) {
-    Result<void> described = co_await describe_one(session, name);
-    if (!described) status = session.fail(described.error());
-  }
-  co_return status;
 }
 
 /// A setting without --config is taken for one more topic.

@@ -34,27 +34,59 @@ constexpr OptionSpec kGrowTo = {.name = "partitions",
                                 .most = 100'000};
 constexpr OptionSpec kAlterOptions[] = {kGrowTo, kConfigOption, kDeleteConfigOption};
 constexpr OptionSpec kDeleteOptions[] = {kIfExistsOption};
+constexpr OptionSpec kTrimOptions[] = {
+    {.name = "before",
+     .value_name = "PLACE",
+     .help = "The first record that stays: end, an offset, -N for the last N records of each "
+             "partition, or a time, as -7d or 2026-01-31T12:00:00Z. Required."},
+    {.name = "partition",
+     .kind = OptionKind::integer,
+     .value_name = "N",
+     .help = "Only this partition.",
+     .fallback_note = "all",
+     .least = 0,
+     .most = INT32_MAX,
+     .letter = 'p'},
+    {.name = "dry-run", .kind = OptionKind::flag, .help = "Show what would change."},
+};
 
-constexpr CommandSpec kCreate = with_names(
-    {.path = "topic create",
-     .summary = "Create topics.",
-     .options = kCreateOptions,
-     .examples = "weir topic create orders --partitions 6 --config retention.ms=604800000\n"
-                 "weir topic create a b c --if-not-exists"});
+constexpr std::string_view kAboutSizes =
+    "RECORDS is the end offset less the start offset, so a compacted topic may hold fewer.\n"
+    "BYTES is the size of the record batches that readers can reach.";
+
+constexpr CommandSpec kCreate =
+    with_names({.path = "topic create",
+                .summary = "Create topics.",
+                .options = kCreateOptions,
+                .examples = "weir topic create orders --partitions 6 --config retention.ms=7d\n"
+                            "weir topic create a b c --if-not-exists"});
 constexpr CommandSpec kList = {.path = "topic list",
-                               .summary = "List the topics.",
+                               .summary = "List the topics and their sizes.",
+                               .description = kAboutSizes,
                                .examples =
                                    "weir topic list\n"
                                    "weir topic list --output json | jq -r .topic"};
-constexpr CommandSpec kDescribe = with_names({.path = "topic describe",
-                                              .summary = "Show partitions and settings of topics.",
-                                              .examples = "weir topic describe orders"});
+constexpr CommandSpec kDescribe =
+    with_names_or_all({.path = "topic describe",
+                       .summary = "Show partitions and settings of topics, or of all.",
+                       .description = kAboutSizes,
+                       .examples = "weir topic describe orders"});
 constexpr CommandSpec kAlter =
     with_names({.path = "topic alter",
                 .summary = "Change settings of topics, or add partitions.",
                 .options = kAlterOptions,
                 .examples = "weir topic alter orders --partitions 12\n"
                             "weir topic alter orders --delete-config retention.ms"});
+constexpr CommandSpec kTrim = with_one(
+    "TOPIC",
+    {.path = "topic trim",
+     .summary = "Delete the oldest records of a topic.",
+     .description =
+         "They are gone for all readers, and for good. Prints where each partition starts,\n"
+         "before and after.",
+     .options = kTrimOptions,
+     .examples = "weir topic trim orders --before -7d --dry-run\n"
+                 "weir topic trim orders --partition 3 --before 1200"});
 constexpr CommandSpec kDelete = with_names({.path = "topic delete",
                                             .summary = "Delete topics and their data.",
                                             .options = kDeleteOptions,
@@ -63,9 +95,9 @@ constexpr CommandSpec kDelete = with_names({.path = "topic delete",
 }  // namespace
 
 std::vector<Command> topic_table() {
-  return {command(kCreate, &create_topics), command(kList, &list_topics),
+  return {command(kCreate, &create_topics),     command(kList, &list_topics),
           command(kDescribe, &describe_topics), command(kAlter, &alter_topics),
-          command(kDelete, &delete_topics)};
+          command(kDelete, &delete_topics),     command(kTrim, &trim_topic)};
 }
 
 }  // namespace weir::cli

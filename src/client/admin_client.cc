@@ -1,16 +1,10 @@
 #include "client/admin_client.h"
 
-#include "base/narrow.h"
+#include "base/version.h"
 #include "client/kafka_error.h"
 
 namespace weir::client {
 namespace {
-
-/// What the broker may take, in the request's terms: a little less than what is left.
-std::int32_t timeout_ms(rt::Loop& loop, MonoTime deadline) {
-  auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - loop.now()).count();
-  return narrow<std::int32_t>(std::clamp<std::int64_t>(left, 1, 60'000));
-}
 
 std::string source_name(std::int8_t source) {
   switch (source) {
@@ -37,9 +31,17 @@ constexpr std::int8_t kConfigSet = 0;
 constexpr std::int8_t kConfigDelete = 1;
 constexpr std::int8_t kSourceDefault = 5;
 
+/// The codes in the answer to a change are its outcome: it may have been made all the same.
+template <class Response>
+bool asks_for_patience(const Response&) {
+  return false;
+}
+bool asks_for_patience(const wire::DescribeConfigsResponse& answer) {
+  return !answer.results.empty() && is_retriable(to_error(answer.results.front().error_code));
+}
+
 }  // namespace
 
-/// Retries transport errors only; codes inside an answer are the outcome.
 template <class Request>
 rt::Task<Result<ResponseOf<Request>>> AdminClient::call(Request request, MonoTime deadline,
                                                         std::int16_t version_max) {
@@ -48,7 +50,7 @@ rt::Task<Result<ResponseOf<Request>>> AdminClient::call(Request request, MonoTim
         std::nullopt, request,
         {.deadline = std::min(deadline, cluster_.loop().now() + kRequestTimeout),
          .version_max = version_max});
-    if (answer || !is_retriable(answer.error())) co_return answer;
+    if (answer ? !asks_for_patience(*answer) : !is_retriable(answer.error())) co_return answer;
     if (!co_await cluster_.pause(attempt, deadline)) co_return answer;
   }
 }
@@ -56,7 +58,7 @@ rt::Task<Result<ResponseOf<Request>>> AdminClient::call(Request request, MonoTim
 rt::Task<Result<std::vector<ItemOutcome>>> AdminClient::create_topics(std::vector<NewTopic> topics,
                                                                       MonoTime deadline) {
   wire::CreateTopicsRequest request;
-  request.timeout_ms = timeout_ms(cluster_.loop(), deadline);
+  request.timeout_ms = cluster_.request_timeout_ms(deadline);
   for (NewTopic& topic : topics) {
     auto& item = request.topics.emplace_back();
     item.name = std::move(topic.name);
@@ -81,7 +83,7 @@ rt::Task<Result<std::vector<ItemOutcome>>> AdminClient::create_topics(std::vecto
 rt::Task<Result<std::vector<ItemOutcome>>> AdminClient::delete_topics(
     std::vector<std::string> names, MonoTime deadline) {
   wire::DeleteTopicsRequest request;
-  request.timeout_ms = timeout_ms(cluster_.loop(), deadline);
+  request.timeout_ms = cluster_.request_timeout_ms(deadline);
   for (const std::string& name : names) cluster_.forget(name);
   request.topic_names = std::move(names);
   // Version 6 names topics in another field; names are all that people give us.
@@ -98,7 +100,7 @@ rt::Task<Result<std::vector<ItemOutcome>>> AdminClient::delete_topics(
 rt::Task<Result<void>> AdminClient::grow_topic(std::string name, std::int32_t partitions,
                                                MonoTime deadline) {
   wire::CreatePartitionsRequest request;
-  request.timeout_ms = timeout_ms(cluster_.loop(), deadline);
+  request.timeout_ms = cluster_.request_timeout_ms(deadline);
   auto& topic = request.topics.emplace_back();
   topic.name = name;
   topic.count = partitions;
@@ -176,6 +178,46 @@ rt::Task<Result<void>> AdminClient::alter_configs(ConfigTarget target,
   const auto& result = answer->responses.front();
   if (result.error_code != 0)
     co_return std::unexpected(to_error(result.error_code, result.error_message));
+  co_return Result<void>();
+}
+
+rt::Task<Result<std::vector<Feature>>> AdminClient::describe_features(Target broker,
+                                                                      MonoTime deadline) {
+  // The first version with features; later ones ask for more than we need.
+  constexpr std::int16_t kFeaturesVersion = 3;
+  wire::ApiVersionsRequest request;
+  request.client_software_name = "weir";
+  request.client_software_version = version();
+  Result<wire::ApiVersionsResponse> answer;
+  if (broker)
+    answer = co_await cluster_.call(broker, request,
+                                    {.deadline = deadline, .version_max = kFeaturesVersion});
+  else
+    answer = co_await call(request, deadline, kFeaturesVersion);
+  if (!answer) co_return std::unexpected(answer.error());
+  if (answer->error_code != 0) co_return std::unexpected(to_error(answer->error_code));
+  std::vector<Feature> features;
+  for (const auto& supported : answer->supported_features) {
+    Feature feature{.name = supported.name, .level_max = supported.max_version};
+    for (const auto& finalized : answer->finalized_features)
+      if (finalized.name == feature.name) feature.level = finalized.max_version_level;
+    features.push_back(std::move(feature));
+  }
+  co_return features;
+}
+
+rt::Task<Result<void>> AdminClient::raise_feature(std::string name, std::int16_t level,
+                                                  MonoTime deadline) {
+  wire::UpdateFeaturesRequest request;
+  request.timeout_ms = cluster_.request_timeout_ms(deadline);
+  request.feature_updates.push_back({.feature = std::move(name), .max_version_level = level});
+  Result<wire::UpdateFeaturesResponse> answer = co_await call(std::move(request), deadline);
+  if (!answer) co_return std::unexpected(answer.error());
+  if (answer->error_code != 0)
+    co_return std::unexpected(to_error(answer->error_code, answer->error_message));
+  for (const auto& result : answer->results)
+    if (result.error_code != 0)
+      co_return std::unexpected(to_error(result.error_code, result.error_message));
   co_return Result<void>();
 }
 

@@ -1,7 +1,9 @@
-// AdminClient: topics and configurations, with retries of what may pass.
+// AdminClient: topics, configurations and features, with retries of transient errors.
 //
 // A creation or deletion that is retried after a lost answer may find its own work done; the
 // outcome is then `already_exists` or `not_found`, as with every Kafka client.
+//
+// Tests: client_test.cc.
 #pragma once
 
 #include <optional>
@@ -15,13 +17,13 @@ namespace weir::client {
 
 struct NewTopic {
   std::string name;
-  /// -1 = the broker's default.
+  /// The number of partitions; -1 selects the broker's default.
   std::int32_t partitions = -1;
   std::int16_t replication_factor = -1;
   std::vector<std::pair<std::string, std::string>> configs;
 };
 
-/// What became of one named thing; no error = done.
+/// What became of one named item; without an error it succeeded.
 struct ItemOutcome {
   std::string name;
   std::optional<Error> error;
@@ -29,9 +31,9 @@ struct ItemOutcome {
 
 struct ConfigEntry {
   std::string name;
-  /// Nothing for a value that is secret.
+  /// The value is absent if it is secret or not set.
   std::optional<std::string> value;
-  /// "topic", "broker", "default", …
+  /// Where the value comes from: "topic", "broker", "default", …
   std::string source;
   bool is_default = false;
   bool read_only = false;
@@ -52,7 +54,16 @@ struct ClusterDescription {
   std::vector<BrokerMetadata> brokers;
 };
 
-/// No value deletes the setting.
+/// A versioned feature of the cluster (KIP-584).
+struct Feature {
+  std::string name;
+  /// The level in force in the cluster; 0 means off.
+  std::int16_t level = 0;
+  /// The highest level that the broker which was asked can run.
+  std::int16_t level_max = 0;
+};
+
+/// A setting and its new value; an absent value deletes the setting.
 using ConfigChange = std::pair<std::string, std::optional<std::string>>;
 
 class AdminClient {
@@ -63,14 +74,18 @@ class AdminClient {
                                                            MonoTime deadline);
   rt::Task<Result<std::vector<ItemOutcome>>> delete_topics(std::vector<std::string> names,
                                                            MonoTime deadline);
-  /// Makes `name` have `partitions` partitions; only upwards.
+  /// Grows the topic to `partitions` partitions; a topic cannot shrink.
   rt::Task<Result<void>> grow_topic(std::string name, std::int32_t partitions, MonoTime deadline);
   rt::Task<Result<std::vector<ConfigEntry>>> describe_configs(ConfigTarget target,
                                                               MonoTime deadline);
-  /// Live brokers with their zones. Errors: those of a call.
+  /// Lists the live brokers with their zones. Errors: those of a call.
   rt::Task<Result<ClusterDescription>> describe_cluster(MonoTime deadline);
   rt::Task<Result<void>> alter_configs(ConfigTarget target, std::vector<ConfigChange> changes,
                                        MonoTime deadline);
+  /// Lists the features. If a broker is named, it is asked only once. Errors: those of a call.
+  rt::Task<Result<std::vector<Feature>>> describe_features(Target broker, MonoTime deadline);
+  /// Errors: precondition (the cluster refuses that level), and those of a call.
+  rt::Task<Result<void>> raise_feature(std::string name, std::int16_t level, MonoTime deadline);
 
  private:
   template <class Request>

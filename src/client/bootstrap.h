@@ -9,11 +9,12 @@
 
 namespace weir::client {
 
-/// "host:9092", "[::1]:9092", "*:9092" or ":9092" (all addresses). Port 0 is allowed; whether it
-/// makes sense is the caller's business. Errors: invalid_argument.
+/// Parses "host:9092", "[::1]:9092", "*:9092" or ":9092" (all addresses). Port 0 is allowed;
+/// whether it makes sense is the caller's business. Errors: invalid_argument.
 Result<rt::Endpoint> parse_endpoint(std::string_view text);
 
-/// Endpoints with commas between; hosts and ports must not be empty or 0. Errors: invalid_argument.
+/// Parses comma-separated endpoints; hosts and ports must not be empty or 0. Errors:
+/// invalid_argument.
 Result<std::vector<rt::Endpoint>> parse_bootstrap(std::string_view text);
 
 }  // namespace weir::client

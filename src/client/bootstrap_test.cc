@@ -5,14 +5,14 @@
 namespace weir::client {
 namespace {
 
-TEST(ParseEndpoint, KnowsNamesAddressesAndAll) {
+TEST(ParseEndpoint, knows_names_addresses_and_all) {
   EXPECT_EQ(parse_endpoint("localhost:9092").value(), (rt::Endpoint{"localhost", 9092}));
   EXPECT_EQ(parse_endpoint("[::1]:0").value(), (rt::Endpoint{"::1", 0}));
   EXPECT_EQ(parse_endpoint("*:9092").value(), (rt::Endpoint{"*", 9092}));
   EXPECT_EQ(parse_endpoint(":9092").value(), (rt::Endpoint{"", 9092}));
 }
 
-TEST(ParseEndpoint, SaysWhatIsWrong) {
+TEST(ParseEndpoint, says_what_is_wrong) {
   struct Case {
     const char* text;
     const char* part;
@@ -28,7 +28,7 @@ TEST(ParseEndpoint, SaysWhatIsWrong) {
   }
 }
 
-TEST(ParseBootstrap, TakesAListOfReachableAddresses) {
+TEST(ParseBootstrap, takes_a_list_of_reachable_addresses) {
   EXPECT_EQ(parse_bootstrap("a:1,b:2").value().size(), 2u);
   for (const char* text : {"", "a:1,,b:2", "*:1", "a:0", ":9092"})
     EXPECT_FALSE(parse_bootstrap(text)) << text;

@@ -57,13 +57,13 @@ class TestBroker {
 
   std::map<std::string, Topic> topics;
   TestGroups groups;
-  /// Answered to the next produces instead of executing them.
+  /// These error codes are answered to the next produces instead of executing them.
   std::deque<std::int16_t> refuse_produce;
-  /// So many produces are executed, then the connection is closed without an answer.
+  /// This many produces are executed, then the connection is closed without an answer.
   int swallow_produce = 0;
-  /// So many answers to Metadata are left out.
+  /// This many answers to Metadata are left out.
   int swallow_metadata = 0;
-  /// In answers to Metadata; -1 for none.
+  /// The leader named in answers to Metadata; -1 for none.
   std::int32_t leader = 1;
   std::size_t produces = 0;
   std::size_t connections = 0;
@@ -114,7 +114,7 @@ class TestBroker {
     stream.close();
   }
 
-  /// Nothing = close the connection; empty = no answer.
+  /// Returns the answer; empty to send none, or nothing to close the connection.
   std::optional<BytesChain> answer_to(Call call) {
     switch (call.start.api->key) {
       case 0: return produce(call);
@@ -178,7 +178,8 @@ class TestBroker {
       return encode_answer(call, response, 0);
     }
     for (const wire::ApiInfo& api : wire::api_table())
-      response.api_keys.push_back({api.key, api.version_min, api.version_max});
+      if (api.key != wire::DescribeLogDirsRequest::kApiKey)
+        response.api_keys.push_back({api.key, api.version_min, api.version_max});
     return encode_answer(call, response, call.version());
   }
 
@@ -247,6 +248,7 @@ class TestBroker {
         result.base_offset = -1;
         if (!refuse_produce.empty()) {
           result.error_code = refuse_produce.front();
+          result.error_message = "the test says no";
           refuse_produce.pop_front();
           continue;
         }

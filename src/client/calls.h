@@ -1,5 +1,7 @@
 // Which response answers which request, for the calls that the client makes, and how a call is
 // encoded and decoded.
+//
+// Tests: client_test.cc.
 #pragma once
 
 #include "base/result.h"
@@ -10,10 +12,12 @@
 #include "wire/create_partitions.h"
 #include "wire/create_topics.h"
 #include "wire/delete_groups.h"
+#include "wire/delete_records.h"
 #include "wire/delete_topics.h"
 #include "wire/describe_cluster.h"
 #include "wire/describe_configs.h"
 #include "wire/describe_groups.h"
+#include "wire/describe_log_dirs.h"
 #include "wire/fetch.h"
 #include "wire/find_coordinator.h"
 #include "wire/headers.h"
@@ -29,6 +33,7 @@
 #include "wire/offset_fetch.h"
 #include "wire/produce.h"
 #include "wire/sync_group.h"
+#include "wire/update_features.h"
 
 namespace weir::client {
 
@@ -45,10 +50,12 @@ WEIR_CLIENT_CALL(ConsumerGroupDescribe);
 WEIR_CLIENT_CALL(CreatePartitions);
 WEIR_CLIENT_CALL(CreateTopics);
 WEIR_CLIENT_CALL(DeleteGroups);
+WEIR_CLIENT_CALL(DeleteRecords);
 WEIR_CLIENT_CALL(DeleteTopics);
 WEIR_CLIENT_CALL(DescribeCluster);
 WEIR_CLIENT_CALL(DescribeConfigs);
 WEIR_CLIENT_CALL(DescribeGroups);
+WEIR_CLIENT_CALL(DescribeLogDirs);
 WEIR_CLIENT_CALL(Fetch);
 WEIR_CLIENT_CALL(FindCoordinator);
 WEIR_CLIENT_CALL(Heartbeat);
@@ -63,12 +70,13 @@ WEIR_CLIENT_CALL(OffsetCommit);
 WEIR_CLIENT_CALL(OffsetFetch);
 WEIR_CLIENT_CALL(Produce);
 WEIR_CLIENT_CALL(SyncGroup);
+WEIR_CLIENT_CALL(UpdateFeatures);
 #undef WEIR_CLIENT_CALL
 
 template <class Request>
 using ResponseOf = typename CallTraits<Request>::Response;
 
-/// One request as a frame, length word included.
+/// Encodes one request as a frame, length word included.
 template <class Request>
 Result<BytesChain> encode_call(const wire::RequestHeader& header, const Request& request) {
   serial::Writer writer;
@@ -79,7 +87,7 @@ Result<BytesChain> encode_call(const wire::RequestHeader& header, const Request&
   return writer.finish();
 }
 
-/// `frame` without its length word.
+/// Decodes an answer; `frame` comes without its length word.
 template <class Response>
 Result<Response> decode_answer(const SharedBytes& frame, std::int16_t version) {
   const wire::ApiInfo* api = wire::find_api(Response::kApiKey);

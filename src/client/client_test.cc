@@ -80,7 +80,7 @@ std::vector<std::string> numbered(int count) {
   return all;
 }
 
-TEST_F(ClientTest, FindsATopicThroughTheFirstBootstrapAddressThatAnswers) {
+TEST_F(ClientTest, finds_a_topic_through_the_first_bootstrap_address_that_answers) {
   broker_.add_topic("t", 3);
   Result<TopicMetadata> topic = run(cluster_.topic("t", in(60s)));
   ASSERT_TRUE(topic) << topic.error().message;
@@ -89,20 +89,20 @@ TEST_F(ClientTest, FindsATopicThroughTheFirstBootstrapAddressThatAnswers) {
   EXPECT_TRUE(run(cluster_.topic("absent", in(60s))).error().is(ErrorCode::not_found));
 }
 
-TEST_F(ClientTest, FallsBackToTheOldestApiVersions) {
+TEST_F(ClientTest, falls_back_to_the_oldest_api_versions) {
   broker_.add_topic("t", 1);
   broker_.api_versions_max = 0;
   EXPECT_TRUE(run(cluster_.topic("t", in(60s))));
 }
 
-TEST_F(ClientTest, AsksAgainWhenAnAnswerIsLost) {
+TEST_F(ClientTest, asks_again_when_an_answer_is_lost) {
   broker_.add_topic("t", 1);
   broker_.swallow_metadata = 1;
   EXPECT_TRUE(run(cluster_.topic("t", in(90s))));
   EXPECT_GE(broker_.connections, 2u);
 }
 
-TEST_F(ClientTest, SaysThatNobodyAnswers) {
+TEST_F(ClientTest, says_that_nobody_answers) {
   broker_.add_topic("t", 1);
   ASSERT_TRUE(run(cluster_.topic("t", in(15s))));
   cluster_.forget("t");
@@ -113,7 +113,8 @@ TEST_F(ClientTest, SaysThatNobodyAnswers) {
   world_.fabric().heal_all();
 }
 
-TEST_F(ClientTest, GivesUpSoonOnAClusterThatNeverAnsweredAndAtOnceOnAHostThatDoesNotExist) {
+TEST_F(ClientTest,
+       gives_up_soon_on_a_cluster_that_never_answered_and_at_once_on_a_host_that_does_not_exist) {
   struct {
     std::vector<rt::Endpoint> bootstrap;
     Duration at_least, at_most;
@@ -136,7 +137,7 @@ TEST_F(ClientTest, GivesUpSoonOnAClusterThatNeverAnsweredAndAtOnceOnAHostThatDoe
   }
 }
 
-TEST_F(ClientTest, ShuttingEndsAPauseAtOnce) {
+TEST_F(ClientTest, shutting_ends_a_pause_at_once) {
   client_node_.spawn([](Cluster& cluster) -> rt::Task<void> {
     co_await rt::sleep_for(cluster.loop(), 200ms);
     cluster.shut();
@@ -148,7 +149,7 @@ TEST_F(ClientTest, ShuttingEndsAPauseAtOnce) {
   world_.fabric().heal_all();
 }
 
-TEST_F(ClientTest, DeliversRecordsInOrder) {
+TEST_F(ClientTest, delivers_records_in_order) {
   broker_.add_topic("t", 2);
   producer({.batch_bytes_max = 500});
   for (const std::string& value : numbered(100)) EXPECT_TRUE(send(value));
@@ -161,7 +162,7 @@ TEST_F(ClientTest, DeliversRecordsInOrder) {
   EXPECT_GT(broker_.produces, 10u);
 }
 
-TEST_F(ClientTest, LingeringSendsWithoutAFlush) {
+TEST_F(ClientTest, lingering_sends_without_a_flush) {
   broker_.add_topic("t", 1);
   producer({.linger = 5ms});
   EXPECT_TRUE(send("a"));
@@ -171,7 +172,7 @@ TEST_F(ClientTest, LingeringSendsWithoutAFlush) {
   EXPECT_EQ(broker_.produces, 1u);
 }
 
-TEST_F(ClientTest, KeepsOrderAndAvoidsDuplicatesThroughRefusalsAndLostAnswers) {
+TEST_F(ClientTest, keeps_order_and_avoids_duplicates_through_refusals_and_lost_answers) {
   constexpr std::int16_t kNotLeader = 6, kStorage = 56, kTimedOut = 7;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -202,7 +203,7 @@ TEST_F(ClientTest, KeepsOrderAndAvoidsDuplicatesThroughRefusalsAndLostAnswers) {
   }
 }
 
-TEST_F(ClientTest, AFatalRefusalEndsThePartitionAndIsReported) {
+TEST_F(ClientTest, a_fatal_refusal_ends_the_partition_and_is_reported) {
   broker_.add_topic("t", 2);
   producer();
   constexpr std::int16_t kTooLarge = 10;
@@ -217,7 +218,7 @@ TEST_F(ClientTest, AFatalRefusalEndsThePartitionAndIsReported) {
   EXPECT_EQ(producer_->records_failed(), 1u);
 }
 
-TEST_F(ClientTest, GoesOnWhenAPartitionThatHadNoLeaderGetsOne) {
+TEST_F(ClientTest, goes_on_when_a_partition_that_had_no_leader_gets_one) {
   broker_.add_topic("t", 1);
   broker_.leader = -1;
   Producer& sender = producer();
@@ -230,7 +231,7 @@ TEST_F(ClientTest, GoesOnWhenAPartitionThatHadNoLeaderGetsOne) {
   EXPECT_EQ(values(), std::vector<std::string>{"x"});
 }
 
-TEST_F(ClientTest, GivesUpAfterTheDeliveryTimeout) {
+TEST_F(ClientTest, gives_up_after_the_delivery_timeout) {
   broker_.add_topic("t", 1);
   producer({.delivery_timeout = 20s});
   EXPECT_TRUE(send("a"));
@@ -240,7 +241,7 @@ TEST_F(ClientTest, GivesUpAfterTheDeliveryTimeout) {
   world_.fabric().heal_all();
 }
 
-TEST_F(ClientTest, ASmallBufferMakesSendWaitAndNothingIsLost) {
+TEST_F(ClientTest, a_small_buffer_makes_send_wait_and_nothing_is_lost) {
   broker_.add_topic("t", 1);
   producer({.batch_bytes_max = 200, .buffered_bytes_max = 400});
   for (const std::string& value : numbered(50)) EXPECT_TRUE(send(value));
@@ -249,7 +250,7 @@ TEST_F(ClientTest, ASmallBufferMakesSendWaitAndNothingIsLost) {
   EXPECT_TRUE(send(std::string(1000, 'x')).error().is(ErrorCode::too_large));
 }
 
-TEST_F(ClientTest, WithoutAcknowledgementsRecordsAreSentAllTheSame) {
+TEST_F(ClientTest, without_acknowledgements_records_are_sent_all_the_same) {
   broker_.add_topic("t", 1);
   producer({.acks = 0});
   for (const std::string& value : numbered(5)) EXPECT_TRUE(send(value));
@@ -258,7 +259,7 @@ TEST_F(ClientTest, WithoutAcknowledgementsRecordsAreSentAllTheSame) {
   EXPECT_EQ(values(), numbered(5));
 }
 
-TEST_F(ClientTest, CompressedRecordsWithKeysAndHeadersComeBackWhole) {
+TEST_F(ClientTest, compressed_records_with_keys_and_headers_come_back_whole) {
   broker_.add_topic("t", 4);
   producer({.codec = codec::Codec::zstd});
   OutgoingRecord record{.key = "user-1", .value = std::nullopt, .headers = {{"h", "x"}, {"h", ""}}};
@@ -283,7 +284,7 @@ TEST_F(ClientTest, CompressedRecordsWithKeysAndHeadersComeBackWhole) {
   EXPECT_EQ(seen, 1);
 }
 
-TEST_F(ClientTest, FindsOffsetsByTimeAndRefusesUnknownOnes) {
+TEST_F(ClientTest, finds_offsets_by_time_and_refuses_unknown_ones) {
   broker_.add_topic("t", 1);
   producer();
   EXPECT_TRUE(run(producer_->send("t", {.value = "a", .timestamp = WallMillis(100)})));
@@ -302,7 +303,7 @@ TEST_F(ClientTest, FindsOffsetsByTimeAndRefusesUnknownOnes) {
   EXPECT_NE(fetched.error().message.find("t partition 0 at offset 99"), std::string::npos);
 }
 
-TEST_F(ClientTest, ACorruptBatchIsNamed) {
+TEST_F(ClientTest, a_corrupt_batch_is_named) {
   broker_.add_topic("t", 1);
   producer();
   EXPECT_TRUE(send("hello"));
@@ -320,7 +321,7 @@ TEST_F(ClientTest, ACorruptBatchIsNamed) {
   EXPECT_NE(walked.error().message.find("t partition 0: batch at offset 0"), std::string::npos);
 }
 
-TEST_F(ClientTest, AdministersTopicsAndConfigs) {
+TEST_F(ClientTest, administers_topics_and_configs) {
   AdminClient admin(cluster_);
   std::vector<NewTopic> topics{{.name = "a", .partitions = 2, .configs = {{"retention.ms", "5"}}},
                                {.name = "b"}};
@@ -347,7 +348,7 @@ TEST_F(ClientTest, AdministersTopicsAndConfigs) {
   EXPECT_TRUE(deleted[1].error->is(ErrorCode::not_found));
 }
 
-TEST(PartitionOfKey, AgreesWithKafkasClients) {
+TEST(PartitionOfKey, agrees_with_kafkas_clients) {
   // Values of org.apache.kafka.common.utils.Utils.murmur2, from its public test.
   EXPECT_EQ(partition_of_key("21", 1000), PartitionIndex((-973932308 & 0x7fffffff) % 1000));
   EXPECT_EQ(partition_of_key("foobar", 1000), PartitionIndex((-790332482 & 0x7fffffff) % 1000));
@@ -356,7 +357,7 @@ TEST(PartitionOfKey, AgreesWithKafkasClients) {
   EXPECT_EQ(partition_of_key("abc", 1000), PartitionIndex((479470107 & 0x7fffffff) % 1000));
 }
 
-TEST_F(ClientTest, EachBootstrapAddressIsNamedWithItsOwnReason) {
+TEST_F(ClientTest, each_bootstrap_address_is_named_with_its_own_reason) {
   rt::sim::SimNode& frozen = world_.start_node({.host = "frozen"});
   world_.start_node({.host = "dead"});
   auto listener = frozen.network().listen(frozen.loop(), {"frozen", 9092});

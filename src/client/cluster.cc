@@ -1,5 +1,7 @@
 #include "client/cluster.h"
 
+#include <algorithm>
+
 #include "base/narrow.h"
 #include "client/kafka_error.h"
 
@@ -13,7 +15,6 @@ Cluster::Cluster(rt::Loop& loop, rt::Network& network, rt::Random& random, Clust
       changed_(loop),
       scope_(loop) {
   ENSURE(!options_.bootstrap.empty());
-  bootstrap_failures_.resize(options_.bootstrap.size());
 }
 
 bool is_retriable(const Error& error) {
@@ -26,21 +27,31 @@ bool Cluster::breaks_connection(const Error& error) {
   return is_retriable(error) || error.is(ErrorCode::corrupt);
 }
 
-void Cluster::note_bootstrap_failure(std::size_t at, Error error) {
-  std::optional<Error>& noted = bootstrap_failures_[at];
+/// Returns the bootstrap addresses, then those of the last answer to Metadata.
+std::vector<rt::Endpoint> Cluster::addresses() const {
+  std::vector<rt::Endpoint> all = options_.bootstrap;
+  for (const BrokerMetadata& broker : brokers_)
+    if (all.size() < kConnectionsMax && std::ranges::find(all, broker.at) == all.end())
+      all.push_back(broker.at);
+  return all;
+}
+
+void Cluster::note_bootstrap_failure(const rt::Endpoint& at, Error error) {
   // An attempt that the caller's deadline cut short says less than what was found before.
-  if (noted && error.is(ErrorCode::timed_out)) return;
-  noted = std::move(error);
+  if (bootstrap_failures_.contains(at) && error.is(ErrorCode::timed_out)) return;
+  bootstrap_failures_[at] = std::move(error);
 }
 
 /// What each address said, as one error.
 Error Cluster::bootstrap_failure() const {
   Error all{ErrorCode::unavailable, ""};
   const Error* first = nullptr;
-  for (const std::optional<Error>& failure : bootstrap_failures_) {
-    if (!failure) continue;
-    // What may pass says more than a name that does not exist.
-    if (!first || (!is_retriable(*first) && is_retriable(*failure))) first = &*failure;
+  for (const rt::Endpoint& at : addresses()) {
+    const auto noted = bootstrap_failures_.find(at);
+    if (noted == bootstrap_failures_.end()) continue;
+    const Error* failure = &noted->second;
+    // A transient error says more than a name that does not exist.
+    if (!first || (!is_retriable(*first) && is_retriable(*failure))) first = failure;
     all.message.append(all.message.empty() ? "" : "; ").append(failure->message);
   }
   if (!first) return {ErrorCode::unavailable, "no bootstrap address"};
@@ -48,21 +59,23 @@ Error Cluster::bootstrap_failure() const {
   return all;
 }
 
-/// Opens to the first bootstrap address that answers, beginning where the last success was. Each
+/// Opens to the first address that answers, beginning where the last success was. Each
 /// gets its share of the time, so that one that is silent hides no other.
 rt::Task<Result<std::unique_ptr<Connection>>> Cluster::open_any(MonoTime deadline) {
-  const std::size_t count = options_.bootstrap.size();
+  std::vector<rt::Endpoint> all = addresses();
+  if (auto last = std::ranges::find(all, last_reached_); last != all.end())
+    std::rotate(all.begin(), last, all.end());
+  const std::size_t count = all.size();
   for (std::size_t i = 0; i < count && !shut_; ++i) {
-    std::size_t at = (next_bootstrap_ + i) % count;
+    const rt::Endpoint& at = all[i];
     const Duration left = std::max(deadline - loop_.now(), Duration(0));
     const Duration share = left / narrow<std::int64_t>(count - i);
     MonoTime limit = loop_.now() + std::min<Duration>(share, kConnectTimeout);
-    auto connection = co_await Connection::open(loop_, network_, options_.bootstrap[at],
-                                                options_.client_id, limit);
+    auto connection = co_await Connection::open(loop_, network_, at, options_.client_id, limit);
     if (connection) {
-      next_bootstrap_ = at;
+      last_reached_ = at;
       connected_once_ = true;
-      bootstrap_failures_[at].reset();
+      bootstrap_failures_.clear();
       co_return connection;
     }
     note_bootstrap_failure(at, connection.error());
@@ -155,7 +168,7 @@ rt::Task<Result<wire::MetadataResponse>> Cluster::ask_metadata(
 void Cluster::learn(const wire::MetadataResponse& answer) {
   brokers_.clear();
   for (const auto& broker : answer.brokers) {
-    // A port that is none makes connecting fail, which is an error of the cluster, not of ours.
+    // An invalid port makes connecting fail, which is an error of the cluster, not of ours.
     auto port = std::in_range<std::uint16_t>(broker.port) ? narrow<std::uint16_t>(broker.port)
                                                           : std::uint16_t{0};
     brokers_.push_back({NodeId(broker.node_id), {broker.host, port}, broker.rack});
@@ -191,7 +204,7 @@ rt::Task<Result<TopicMetadata>> Cluster::topic(std::string name, MonoTime deadli
     } else if (!answer->topics.empty() && answer->topics.front().error_code != 0) {
       std::int16_t code = answer->topics.front().error_code;
       // The answer is that of a broker that is up to date; a topic that it lacks does not exist.
-      if (!is(code, KafkaCode::unknown_topic_or_partition)) {
+      if (!is(code, KafkaError::unknown_topic_or_partition)) {
         error = to_error(code);
         again = traits_of(code).retriable;
       }
@@ -237,6 +250,11 @@ rt::Task<Result<void>> Cluster::refresh_brokers(MonoTime deadline) {
     if (!is_retriable(answer.error()) || !co_await pause(attempt, deadline))
       co_return std::unexpected(answer.error());
   }
+}
+
+std::int32_t Cluster::request_timeout_ms(MonoTime deadline) const {
+  const Duration left = std::min<Duration>(deadline - loop_.now(), kRequestTimeout);
+  return narrow<std::int32_t>(std::max<std::int64_t>(left / 1ms * 9 / 10, 1));
 }
 
 void Cluster::shut() {

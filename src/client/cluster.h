@@ -4,9 +4,12 @@
 // out wrong and fetched anew when needed. A call names a target, not a connection. Callers that
 // wish to try again use `pause` between attempts, which grows, has jitter, and ends early when the
 // cluster is shut. A cluster of which no address has ever answered is given up after
-// kFirstConnectMax, and a host that does not exist at once: error configuration.
+// kFirstConnectMax, and a host that does not exist at once: error configuration. The brokers that
+// Metadata has named count as bootstrap addresses too, so the client outlives the one it began at.
 //
-// Lives on one loop. `close` must have ended before it dies.
+// Lives on one loop. `close` must have ended before it is destroyed.
+//
+// Tests: client_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +33,7 @@ struct ClusterOptions {
 
 struct PartitionMetadata {
   PartitionIndex index;
-  /// -1 when the cluster has none at the moment.
+  /// The leader, or -1 when the cluster has none at the moment.
   NodeId leader{-1};
   LeaderEpoch epoch{-1};
   std::vector<NodeId> replicas;
@@ -41,7 +44,7 @@ struct TopicMetadata {
   std::string name;
   TopicId id;
   bool internal = false;
-  /// By index.
+  /// The partitions, ordered by index.
   std::vector<PartitionMetadata> partitions;
 };
 
@@ -60,8 +63,8 @@ class Cluster {
 
   rt::Loop& loop() { return loop_; }
 
-  /// One attempt. Errors: as Connection::call; those of a broken connection mean that the request
-  /// may have been executed.
+  /// Makes one attempt at a request. Errors: as Connection::call; those of a broken connection mean
+  /// that the request may have been executed.
   template <class Request>
   rt::Task<Result<ResponseOf<Request>>> call(Target target, Request request, CallOptions options) {
     Result<Link*> link = co_await connect(target, options.deadline);
@@ -73,31 +76,35 @@ class Cluster {
     co_return answer;
   }
 
-  /// From the cache if it is there. Errors: not_found (no such topic), and those of a call; retries
-  /// what may pass until the deadline.
+  /// Returns a topic's metadata, from the cache if possible; retries transient errors until the
+  /// deadline. Errors: not_found (no such topic), and those of a call.
   rt::Task<Result<TopicMetadata>> topic(std::string name, MonoTime deadline);
-  /// Only from the cache; null if it is not there. Valid until the next wait.
+  /// Returns a topic's cached metadata, or null. Valid until the next wait.
   const TopicMetadata* find(const std::string& name) const {
     auto found = topics_.find(name);
     return found == topics_.end() ? nullptr : &found->second;
   }
-  /// Asks anew, for all topics.
+  /// Fetches the metadata of all topics, bypassing the cache.
   rt::Task<Result<std::vector<TopicMetadata>>> topics(MonoTime deadline);
-  /// Learns the addresses of all brokers, and no topics. Retries what may pass.
+  /// Learns the addresses of all brokers, and no topics. Retries transient errors.
   rt::Task<Result<void>> refresh_brokers(MonoTime deadline);
-  /// The next `topic` asks again.
+  /// Drops a topic from the cache, so that the next `topic` asks again.
   void forget(const std::string& topic) { topics_.erase(topic); }
-  /// Of the last answer to Metadata.
+  /// The brokers of the last answer to Metadata.
   const std::vector<BrokerMetadata>& brokers() const { return brokers_; }
 
   /// Waits before attempt number `attempt` + 1; false when the deadline would pass or the cluster
   /// was shut.
   rt::Task<bool> pause(int attempt, MonoTime deadline);
 
+  /// The time-out to write into a request: less than what is left of an attempt, so that a broker
+  /// that fails can still say why.
+  std::int32_t request_timeout_ms(MonoTime deadline) const;
+
   /// Breaks everything: calls fail with `cancelled` or `closed`, pauses end. For Ctrl-C.
   void shut();
   bool is_shut() const { return shut_; }
-  /// Whether any broker ever has; if not, the addresses are the first suspects.
+  /// Whether any broker has ever answered; if not, the addresses are the first suspects.
   bool has_answered() const { return connected_once_; }
   rt::Task<void> close();
 
@@ -109,7 +116,8 @@ class Cluster {
 
   rt::Task<Result<Link*>> connect(Target target, MonoTime deadline);
   rt::Task<Result<std::unique_ptr<Connection>>> open_any(MonoTime deadline);
-  void note_bootstrap_failure(std::size_t at, Error error);
+  std::vector<rt::Endpoint> addresses() const;
+  void note_bootstrap_failure(const rt::Endpoint& at, Error error);
   Error bootstrap_failure() const;
   rt::Task<Result<void>> open(Target target, Link& link, MonoTime deadline);
   rt::Task<Result<wire::MetadataResponse>> ask_metadata(
@@ -127,9 +135,9 @@ class Cluster {
   std::map<Target, Link> links_;
   std::map<std::string, TopicMetadata> topics_;
   std::vector<BrokerMetadata> brokers_;
-  std::size_t next_bootstrap_ = 0;
-  /// By address: why it could not be used last; nothing where it was not tried since it could.
-  std::vector<std::optional<Error>> bootstrap_failures_;
+  rt::Endpoint last_reached_;
+  /// The last failure of each address; there is no entry if it has not failed since it last worked.
+  std::map<rt::Endpoint, Error> bootstrap_failures_;
   bool connected_once_ = false;
   std::optional<MonoTime> first_failure_;
   bool shut_ = false;

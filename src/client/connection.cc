@@ -8,7 +8,7 @@ namespace weir::client {
 namespace {
 
 constexpr std::int16_t kApiVersionsKey = 18;
-/// Enough to name ourselves, and known to every broker since 2.4.
+/// This version is enough to name ourselves, and known to every broker since 2.4.
 constexpr std::int16_t kApiVersionsVersion = 3;
 constexpr std::size_t kLengthBytes = 4;
 
@@ -60,7 +60,7 @@ rt::Task<Result<void>> Connection::negotiate(MonoTime deadline) {
     constexpr std::size_t kErrorAt = 4;
     bool refused =
         answer->size() >= kErrorAt + 2 &&
-        is(load_be<std::int16_t>(answer->view(), kErrorAt), KafkaCode::unsupported_version);
+        is(load_be<std::int16_t>(answer->view(), kErrorAt), KafkaError::unsupported_version);
     if (refused && version != 0) continue;
     Result<wire::ApiVersionsResponse> versions =
         decode_answer<wire::ApiVersionsResponse>(*answer, version);

@@ -5,7 +5,10 @@
 // answer does no harm. When the connection breaks, all calls on it fail with the same error;
 // whether their requests were executed is then unknown to the caller.
 //
-// Lives on one loop. Owned by Cluster, or by a test; `close` must have ended before it dies.
+// Lives on one loop. Owned by Cluster, or by a test; `close` must have ended before it is
+// destroyed.
+//
+// Tests: client_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +28,7 @@ namespace weir::client {
 
 struct CallOptions {
   MonoTime deadline;
-  /// Not above this version, for calls that need something which a later version dropped.
+  /// The highest version to use, for calls that need something which a later version dropped.
   std::int16_t version_max = INT16_MAX;
   /// Produce with acks=0 gets no answer; the call ends with a default one when it is written.
   bool expects_answer = true;
@@ -61,7 +64,7 @@ class Connection {
   bool broken() const { return failure_.has_value(); }
   /// Breaks the connection; all calls fail.
   void shut(Error reason);
-  /// Breaks it and waits until nothing uses it any more.
+  /// Breaks the connection and waits until nothing uses it any more.
   rt::Task<void> close();
 
  private:

@@ -33,9 +33,9 @@ std::string name_of(const TopicPartition& at) {
 struct Consumer::Round {
   MonoTime deadline;
   std::vector<Fetched> fetched;
-  /// May pass.
+  /// A transient error, which is retried.
   std::optional<Error> trouble;
-  /// Does not.
+  /// A permanent error, which ends the poll.
   std::optional<Error> failure;
 };
 
@@ -103,6 +103,8 @@ rt::Task<Result<std::map<NodeId, std::vector<TopicPartition>>>> Consumer::by_lea
 }
 
 rt::Task<Result<std::vector<Fetched>>> Consumer::poll(MonoTime deadline) {
+  trouble_.reset();
+  unreadable_.reset();
   for (int attempt = 0;; ++attempt) {
     Round round{.deadline = deadline};
     auto groups = co_await by_leader(deadline);
@@ -120,7 +122,9 @@ rt::Task<Result<std::vector<Fetched>>> Consumer::poll(MonoTime deadline) {
     if (round.failure) co_return std::unexpected(*round.failure);
     // Partitions in trouble are asked again by the next poll.
     if (!round.trouble || !round.fetched.empty()) co_return std::move(round.fetched);
-    if (!co_await cluster_.pause(attempt, deadline)) co_return std::unexpected(*round.trouble);
+    // A last attempt that ran out of time says less than the refusal before it.
+    if (!trouble_ || !round.trouble->is(ErrorCode::timed_out)) trouble_ = round.trouble;
+    if (!co_await cluster_.pause(attempt, deadline)) co_return std::unexpected(*trouble_);
   }
 }
 
@@ -171,6 +175,9 @@ void Consumer::take(const wire::FetchResponse& answer, Round& round) {
         Error error = to_error(result.error_code);
         error.message = name_of(at) + " at offset " + std::to_string(position->second.value) +
                         ": " + error.message;
+        if (is(result.error_code, KafkaError::kafka_storage_error) ||
+            is(result.error_code, KafkaError::corrupt_message))
+          unreadable_ = at;
         if (traits.refresh_metadata) cluster_.forget(topic.topic);
         (traits.retriable ? round.trouble : round.failure) = std::move(error);
         continue;

@@ -1,9 +1,11 @@
-// Consumer: reads assigned partitions from given offsets. Groups: group_member.h.
+// Consumer: reads assigned partitions from given offsets. For groups, see group_member.h.
 //
 // `poll` makes one round: one Fetch per leader, side by side. It hands out the fetched bytes as
 // they came; `for_each_record` walks them. Errors that may pass are retried inside `poll`.
 //
 // Lives on the cluster's loop. No task may run when it dies.
+//
+// Tests: client_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -39,9 +41,10 @@ inline constexpr std::int64_t kEarliestTimestamp = -2;
 
 struct Fetched {
   TopicPartition at;
-  /// Where the consumer stood; records before it, in the first batch, are not meant.
+  /// The consumer's position before the fetch; earlier records in the first batch are to be
+  /// skipped.
   Offset from;
-  /// Where it stands now.
+  /// The consumer's position after the fetch.
   Offset next;
   Offset high_watermark;
   Offset log_start;
@@ -66,10 +69,14 @@ class Consumer {
   rt::Task<Result<Offset>> find_offset(TopicPartition at, std::int64_t timestamp_ms,
                                        MonoTime deadline);
 
-  /// What there is, at most `options.wait` later; partitions without news are left out. Errors:
-  /// not_found (an offset out of range, with the partition in the message; a topic that is gone),
-  /// cancelled, and what does not pass before `deadline`.
+  /// Returns the available records, waiting at most `options.wait`; partitions without news are
+  /// left out. Errors: not_found (an offset out of range, with the partition in the message; a
+  /// topic that is gone), cancelled, and what does not pass before `deadline`.
   rt::Task<Result<std::vector<Fetched>>> poll(MonoTime deadline);
+  /// The error that the running or the last poll has had to retry.
+  const std::optional<Error>& trouble() const { return trouble_; }
+  /// A partition whose records the broker could not read from its store in that poll.
+  const std::optional<TopicPartition>& unreadable() const { return unreadable_; }
 
  private:
   struct Round;
@@ -84,9 +91,11 @@ class Consumer {
   std::map<TopicPartition, Offset> positions_;
   /// Rotates which partition comes first, so that none starves.
   std::size_t rounds_ = 0;
+  std::optional<Error> trouble_;
+  std::optional<TopicPartition> unreadable_;
 };
 
-/// Visits the records that are meant, in order; `visit` returns false to stop. Checksums are
+/// Visits the records that were asked for, in order; `visit` returns false to stop. Checksums are
 /// verified. Errors: corrupt, with the offset.
 Result<void> for_each_record(const Fetched& fetched,
                              const std::function<bool(const record::RecordView&)>& visit);

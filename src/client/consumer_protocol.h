@@ -1,5 +1,7 @@
 // What members of a classic consumer group tell each other through the broker: which topics they
 // want, and which partitions each gets. Kafka's "consumer" protocol: a version, then a message.
+//
+// Tests: group_test.cc.
 #pragma once
 
 #include <map>
@@ -13,11 +15,12 @@
 namespace weir::client {
 
 SharedBytes encode_subscription(const std::vector<std::string>& topics);
-/// The topics; versions above ours are read as far as we know them. Errors: corrupt.
+/// Decodes the subscribed topics; versions above ours are read as far as we know them. Errors:
+/// corrupt.
 Result<std::vector<std::string>> decode_subscription(const SharedBytes& bytes);
 
 SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions);
-/// Nothing at all is no partitions. Errors: corrupt.
+/// Decodes the assigned partitions; empty input means none. Errors: corrupt.
 Result<std::vector<TopicPartition>> decode_assignment(const SharedBytes& bytes);
 
 /// Topics by member, and the number of partitions of each topic.

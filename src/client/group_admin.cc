@@ -14,6 +14,14 @@ std::unexpected<Error> unknown_group(const std::string& group) {
 }  // namespace
 
 rt::Task<Result<std::vector<GroupListing>>> GroupAdmin::list(MonoTime deadline) {
+  for (int attempt = 0;; ++attempt) {
+    Result<std::vector<GroupListing>> groups = co_await list_once(deadline);
+    if (groups || !is_retriable(groups.error())) co_return groups;
+    if (!co_await cluster_.pause(attempt, deadline)) co_return groups;
+  }
+}
+
+rt::Task<Result<std::vector<GroupListing>>> GroupAdmin::list_once(MonoTime deadline) {
   if (auto refreshed = co_await cluster_.refresh_brokers(deadline); !refreshed)
     co_return std::unexpected(refreshed.error());
   // Elsewhere every broker knows the groups that it coordinates; in weir every one knows all.
@@ -49,7 +57,7 @@ rt::Task<Result<std::optional<GroupDescription>>> GroupAdmin::describe_consumer(
   if (answer->groups.empty())
     co_return fail(ErrorCode::corrupt, "the answer to ConsumerGroupDescribe names no group");
   const auto& found = answer->groups.front();
-  if (is(found.error_code, KafkaCode::group_id_not_found))
+  if (is(found.error_code, KafkaError::group_id_not_found))
     co_return std::optional<GroupDescription>();
   if (found.error_code != 0)
     co_return std::unexpected(to_error(found.error_code, found.error_message));
@@ -76,7 +84,7 @@ rt::Task<Result<GroupDescription>> GroupAdmin::describe_classic(GroupClient& gro
   if (answer->groups.empty())
     co_return fail(ErrorCode::corrupt, "the answer to DescribeGroups names no group");
   const auto& found = answer->groups.front();
-  if (is(found.error_code, KafkaCode::group_id_not_found) || found.group_state == "Dead")
+  if (is(found.error_code, KafkaError::group_id_not_found) || found.group_state == "Dead")
     co_return unknown_group(group.group());
   if (found.error_code != 0)
     co_return std::unexpected(to_error(found.error_code, found.error_message));
@@ -111,7 +119,8 @@ rt::Task<Result<void>> GroupAdmin::remove(std::string group, MonoTime deadline) 
   if (answer->results.empty())
     co_return fail(ErrorCode::corrupt, "the answer to DeleteGroups names no group");
   const auto& result = answer->results.front();
-  if (is(result.error_code, KafkaCode::group_id_not_found)) co_return unknown_group(client.group());
+  if (is(result.error_code, KafkaError::group_id_not_found))
+    co_return unknown_group(client.group());
   if (result.error_code != 0)
     co_return std::unexpected(to_error(result.error_code, result.error_message));
   co_return Result<void>();

@@ -1,4 +1,6 @@
 // GroupAdmin: consumer groups as an operator sees them.
+//
+// Tests: group_test.cc.
 #pragma once
 
 #include <optional>
@@ -13,11 +15,11 @@ namespace weir::client {
 
 struct GroupListing {
   std::string group;
-  /// "consumer", "connect", …
+  /// The kind of protocol: "consumer", "connect", …
   std::string protocol_type;
-  /// "Stable", "Empty", …; empty from a broker that is too old to say.
+  /// The group's state: "Stable", "Empty", …; empty from a broker that is too old to say.
   std::string state;
-  /// "classic", "consumer", …; the same.
+  /// The group's type: "classic", "consumer", …; empty from a broker that is too old to say.
   std::string type;
 };
 
@@ -41,13 +43,14 @@ class GroupAdmin {
  public:
   explicit GroupAdmin(Cluster& cluster) : cluster_(cluster) {}
 
-  /// Of all brokers, by name.
+  /// Lists the groups of all brokers, sorted by name.
   rt::Task<Result<std::vector<GroupListing>>> list(MonoTime deadline);
   /// Errors: not_found, and those of a call.
   rt::Task<Result<GroupDescription>> describe(std::string group, MonoTime deadline);
   rt::Task<Result<void>> remove(std::string group, MonoTime deadline);
 
  private:
+  rt::Task<Result<std::vector<GroupListing>>> list_once(MonoTime deadline);
   rt::Task<Result<std::optional<GroupDescription>>> describe_consumer(GroupClient& group,
                                                                       MonoTime deadline);
   rt::Task<Result<GroupDescription>> describe_classic(GroupClient& group, MonoTime deadline);

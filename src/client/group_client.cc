@@ -3,8 +3,8 @@
 namespace weir::client {
 
 bool GroupClient::is_passing(std::int16_t code) {
-  return is(code, KafkaCode::coordinator_load_in_progress) ||
-         is(code, KafkaCode::coordinator_not_available) || is(code, KafkaCode::not_coordinator);
+  return is(code, KafkaError::coordinator_load_in_progress) ||
+         is(code, KafkaError::coordinator_not_available) || is(code, KafkaError::not_coordinator);
 }
 
 rt::Task<Result<NodeId>> GroupClient::find_coordinator(MonoTime deadline, bool& passing) {

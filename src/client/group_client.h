@@ -3,6 +3,8 @@
 // The coordinator is looked up once and again when it turns out wrong or its connection breaks; a
 // call that may succeed elsewhere or later is made again until its deadline. Lives on the cluster's
 // loop.
+//
+// Tests: group_test.cc.
 #pragma once
 
 #include <optional>
@@ -50,7 +52,8 @@ class GroupClient {
  private:
   rt::Task<Result<NodeId>> coordinator(MonoTime deadline);
   rt::Task<Result<NodeId>> find_coordinator(MonoTime deadline, bool& passing);
-  /// The coordinator is loading, absent or another: asking again helps.
+  /// Whether the code says that the coordinator is loading, absent or elsewhere, so that a retry
+  /// helps.
   static bool is_passing(std::int16_t code);
 
   Cluster& cluster_;

@@ -14,8 +14,8 @@ std::int32_t milliseconds(Duration d) { return narrow<std::int32_t>(d / 1ms); }
 
 /// The group has moved on without us: joining again is the answer.
 bool must_rejoin(std::int16_t code) {
-  return is(code, KafkaCode::rebalance_in_progress) || is(code, KafkaCode::illegal_generation) ||
-         is(code, KafkaCode::unknown_member_id);
+  return is(code, KafkaError::rebalance_in_progress) || is(code, KafkaError::illegal_generation) ||
+         is(code, KafkaError::unknown_member_id);
 }
 
 auto own_code() {
@@ -93,7 +93,7 @@ rt::Task<Result<std::vector<TopicPartition>>> GroupMember::join(MonoTime deadlin
     auto joined = co_await join_once(deadline);
     if (!joined) co_return std::unexpected(joined.error());
     std::int16_t code = joined->error_code;
-    if (is(code, KafkaCode::member_id_required)) {
+    if (is(code, KafkaError::member_id_required)) {
       member_id_ = joined->member_id;
       continue;
     }
@@ -106,7 +106,7 @@ rt::Task<Result<std::vector<TopicPartition>>> GroupMember::join(MonoTime deadlin
       code = synced->error_code;
     }
     if (!must_rejoin(code)) co_return std::unexpected(to_error(code));
-    if (!is(code, KafkaCode::rebalance_in_progress)) forget_membership();
+    if (!is(code, KafkaError::rebalance_in_progress)) forget_membership();
     if (!co_await client_.cluster().pause(attempt, deadline))
       co_return std::unexpected(to_error(code));
   }
@@ -121,7 +121,7 @@ rt::Task<Result<bool>> GroupMember::heartbeat(MonoTime deadline) {
   if (!answer) co_return std::unexpected(answer.error());
   if (answer->error_code == 0) co_return true;
   if (!must_rejoin(answer->error_code)) co_return std::unexpected(to_error(answer->error_code));
-  if (!is(answer->error_code, KafkaCode::rebalance_in_progress)) forget_membership();
+  if (!is(answer->error_code, KafkaError::rebalance_in_progress)) forget_membership();
   co_return false;
 }
 

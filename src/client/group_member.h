@@ -7,6 +7,8 @@
 //
 // The owner calls one function at a time, `heartbeat` at least every third of the session time-out.
 // Lives on the cluster's loop.
+//
+// Tests: group_test.cc.
 #pragma once
 
 #include <map>
@@ -32,14 +34,16 @@ class GroupMember {
 
   /// Errors: those of a call, and what the coordinator refuses for good.
   rt::Task<Result<std::vector<TopicPartition>>> join(MonoTime deadline);
-  /// False: the group is rebalancing or has lost us; commit what is read, then join.
+  /// Sends a heartbeat. Returns false if the group is rebalancing or has dropped us; then commit
+  /// what was read, and join.
   rt::Task<Result<bool>> heartbeat(MonoTime deadline);
-  /// False: refused, because the group has moved on; what was not committed will be read again.
+  /// Commits offsets. Returns false if the group has moved on; what was not committed will be read
+  /// again.
   rt::Task<Result<bool>> commit(const std::map<TopicPartition, Offset>& offsets, MonoTime deadline);
   /// Committed offsets of `partitions`; those without one are absent.
   rt::Task<Result<std::map<TopicPartition, Offset>>> committed(
       std::vector<TopicPartition> partitions, MonoTime deadline);
-  /// So that the others need not wait for our session to end.
+  /// Leaves the group, so that the others need not wait for our session to end.
   rt::Task<Result<void>> leave(MonoTime deadline);
 
   const std::string& member_id() const { return member_id_; }

@@ -8,6 +8,14 @@ constexpr std::int16_t kNamesVersionMax = 9;
 /// Several groups are asked for at once from version 8 on.
 constexpr std::int16_t kOneGroupVersionMax = 7;
 
+template <class Response>
+std::int16_t first_partition_code(const Response& response) {
+  for (const auto& topic : response.topics)
+    for (const auto& partition : topic.partitions)
+      if (partition.error_code != 0) return partition.error_code;
+  return 0;
+}
+
 }  // namespace
 
 rt::Task<Result<PartitionCodes>> commit_offsets(GroupClient& group, CommitterIdentity who,
@@ -27,13 +35,7 @@ rt::Task<Result<PartitionCodes>> commit_offsets(GroupClient& group, CommitterIde
   // The coordinator says that it is not one in every partition.
   auto answer = co_await group.call(std::move(request),
                                     {.deadline = deadline, .version_max = kNamesVersionMax},
-                                    [](const wire::OffsetCommitResponse& response) {
-                                      for (const auto& topic : response.topics)
-                                        for (const auto& partition : topic.partitions)
-                                          if (partition.error_code != 0)
-                                            return partition.error_code;
-                                      return std::int16_t{0};
-                                    });
+                                    first_partition_code<wire::OffsetCommitResponse>);
   if (!answer) co_return std::unexpected(answer.error());
   PartitionCodes codes;
   for (const auto& topic : answer->topics)
@@ -51,7 +53,9 @@ rt::Task<Result<std::map<TopicPartition, Offset>>> fetch_offsets(GroupClient& gr
   request.require_stable = true;
   auto answer = co_await group.call(
       std::move(request), {.deadline = deadline, .version_max = kOneGroupVersionMax},
-      [](const wire::OffsetFetchResponse& response) { return response.error_code; });
+      [](const wire::OffsetFetchResponse& response) {
+        return response.error_code != 0 ? response.error_code : first_partition_code(response);
+      });
   if (!answer) co_return std::unexpected(answer.error());
   if (answer->error_code != 0) co_return std::unexpected(to_error(answer->error_code));
   std::map<TopicPartition, Offset> offsets;

@@ -1,4 +1,6 @@
 // Committed offsets of a group: read all, write some.
+//
+// Tests: group_test.cc.
 #pragma once
 
 #include <map>
@@ -19,12 +21,13 @@ struct CommitterIdentity {
 
 using PartitionCodes = std::vector<std::pair<TopicPartition, std::int16_t>>;
 
-/// Kafka's code for each partition. Errors: those of a call.
+/// Commits offsets and returns Kafka's code for each partition. Errors: those of a call.
 rt::Task<Result<PartitionCodes>> commit_offsets(GroupClient& group, CommitterIdentity who,
                                                 std::map<TopicPartition, Offset> offsets,
                                                 MonoTime deadline);
 
-/// All that is committed. Errors: those of a call, and what the coordinator refuses.
+/// Fetches all committed offsets of the group. Errors: those of a call, and what the coordinator
+/// refuses.
 rt::Task<Result<std::map<TopicPartition, Offset>>> fetch_offsets(GroupClient& group,
                                                                  MonoTime deadline);
 

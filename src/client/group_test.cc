@@ -9,7 +9,7 @@
 namespace weir::client {
 namespace {
 
-TEST(AssignRanges, GivesRunsAndTheRestToTheFirst) {
+TEST(AssignRanges, gives_runs_and_the_rest_to_the_first) {
   const Assignments shared = assign_ranges({{"a", {"t"}}, {"b", {"t", "u"}}, {"c", {"t"}}},
                                            {{"t", 7}, {"u", 2}, {"unwanted", 5}});
   const auto text = [](const std::vector<TopicPartition>& partitions) {
@@ -24,7 +24,7 @@ TEST(AssignRanges, GivesRunsAndTheRestToTheFirst) {
   EXPECT_EQ(text(assign_ranges({{"a", {"t"}}, {"b", {"t"}}}, {{"t", 1}}).at("b")), "");
 }
 
-TEST(ConsumerProtocol, SurvivesLaterVersionsAndRefusesRubbish) {
+TEST(ConsumerProtocol, survives_later_versions_and_refuses_rubbish) {
   const std::vector<TopicPartition> all{{"t", PartitionIndex(2)}, {"u", PartitionIndex(0)}};
   EXPECT_EQ(decode_assignment(encode_assignment(all)).value(), all);
   EXPECT_EQ(decode_assignment(SharedBytes()).value().size(), 0u);
@@ -74,7 +74,7 @@ class GroupTest : public testing::Test {
       node_.loop(), node_.network(), node_.random(), {.bootstrap = {{"broker", 9092}}}};
 };
 
-TEST_F(GroupTest, AMemberAloneGetsAllPartitions) {
+TEST_F(GroupTest, a_member_alone_gets_all_partitions) {
   broker_.add_topic("t", 3);
   GroupMember alone = member();
   auto mine = run(alone.join(in(60s)));
@@ -90,7 +90,7 @@ TEST_F(GroupTest, AMemberAloneGetsAllPartitions) {
   EXPECT_TRUE(run(alone.leave(in(60s)))) << "leaving twice is nothing";
 }
 
-TEST_F(GroupTest, TwoMembersShareAndTheOneThatIsLeftTakesOver) {
+TEST_F(GroupTest, two_members_share_and_the_one_that_is_left_takes_over) {
   broker_.add_topic("t", 3);
   GroupMember first = member();
   GroupMember second = member();
@@ -109,7 +109,7 @@ TEST_F(GroupTest, TwoMembersShareAndTheOneThatIsLeftTakesOver) {
   EXPECT_EQ(run(second.join(in(60s))).value().size(), 3u);
 }
 
-TEST_F(GroupTest, AMemberThatWasForgottenComesBackAsANewOne) {
+TEST_F(GroupTest, a_member_that_was_forgotten_comes_back_as_a_new_one) {
   broker_.add_topic("t", 1);
   GroupMember lost = member();
   EXPECT_TRUE(run(lost.join(in(60s))));
@@ -119,7 +119,7 @@ TEST_F(GroupTest, AMemberThatWasForgottenComesBackAsANewOne) {
   EXPECT_EQ(lost.member_id(), "m-2");
 }
 
-TEST_F(GroupTest, AMovedCoordinatorIsLookedUpAgain) {
+TEST_F(GroupTest, a_moved_coordinator_is_looked_up_again) {
   broker_.add_topic("t", 1);
   GroupMember one = member();
   broker_.groups.not_coordinator = 2;
@@ -130,7 +130,7 @@ TEST_F(GroupTest, AMovedCoordinatorIsLookedUpAgain) {
   EXPECT_EQ(broker_.groups.all["g"].offsets[t(0)], 5);
 }
 
-TEST_F(GroupTest, ASilentCoordinatorIsAnErrorAtTheDeadline) {
+TEST_F(GroupTest, a_silent_coordinator_is_an_error_at_the_deadline) {
   GroupMember one = member();
   broker_.groups.not_coordinator = 1'000;
   auto joined = run(one.join(in(5s)));
@@ -138,7 +138,7 @@ TEST_F(GroupTest, ASilentCoordinatorIsAnErrorAtTheDeadline) {
   EXPECT_NE(joined.error().message.find("NOT_COORDINATOR"), std::string::npos);
 }
 
-TEST_F(GroupTest, AnOperatorSeesAndRemovesGroups) {
+TEST_F(GroupTest, an_operator_sees_and_removes_groups) {
   broker_.add_topic("t", 2);
   GroupMember one = member();
   EXPECT_TRUE(run(one.join(in(60s))));

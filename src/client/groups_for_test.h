@@ -30,8 +30,10 @@ class TestGroups {
   static constexpr std::int16_t kMemberIdRequired = 79;
 
   std::map<std::string, TestGroup> all;
-  /// So many next calls to the coordinator are told that it is another broker.
+  /// This many of the next calls are told that the coordinator is another broker.
   int not_coordinator = 0;
+  /// The error code that those calls get.
+  std::int16_t not_coordinator_code = 16;
   int commits = 0;
   int lookups = 0;
 
@@ -117,6 +119,7 @@ class TestGroups {
 
   wire::OffsetFetchResponse fetch(const wire::OffsetFetchRequest& request) {
     wire::OffsetFetchResponse response;
+    if (moved(response.error_code)) return response;
     for (const auto& [at, offset] : all[request.group_id].offsets) {
       auto& topic = response.topics.emplace_back();
       topic.name = at.topic;
@@ -128,6 +131,7 @@ class TestGroups {
 
   wire::ListGroupsResponse list(const wire::ListGroupsRequest&) {
     wire::ListGroupsResponse response;
+    if (moved(response.error_code)) return response;
     for (const auto& [name, group] : all)
       response.groups.push_back({.group_id = name,
                                  .protocol_type = "consumer",
@@ -215,10 +219,9 @@ class TestGroups {
     return generation == group.generation ? std::int16_t{0} : kRebalance;
   }
   bool moved(std::int16_t& code) {
-    constexpr std::int16_t kNotCoordinator = 16;
     if (not_coordinator == 0) return false;
     --not_coordinator;
-    code = kNotCoordinator;
+    code = not_coordinator_code;
     return true;
   }
 

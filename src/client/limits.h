@@ -38,6 +38,7 @@ inline constexpr Duration kGroupHeartbeatInterval = 3s;
 inline constexpr std::uint32_t kFetchBytesMax = 16u << 20;
 inline constexpr std::uint32_t kFetchPartitionBytesMax = 4u << 20;
 inline constexpr Duration kFetchWaitDefault = 500ms;
-inline constexpr std::size_t kPartitionsPerConsumerMax = 100'000;
+/// Questions about more partitions go into several requests.
+inline constexpr std::size_t kPartitionsPerRequestMax = 10'000;
 
 }  // namespace weir::client

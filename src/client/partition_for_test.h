@@ -22,7 +22,8 @@ struct TestPartition {
   /// Producer id -> next sequence.
   std::map<std::int64_t, std::int32_t> next_sequence;
 
-  /// Kafka's error code; 0 and the offset of the first record on success.
+  /// Appends a batch and returns Kafka's error code. On success that is 0, and `base_offset` is
+  /// set.
   std::int16_t append(const SharedBytes& bytes, std::int64_t& base_offset) {
     SharedBytes copy = SharedBytes::copy_of(bytes.view());
     auto batch = record::BatchView::front_of(copy.view());
@@ -44,7 +45,8 @@ struct TestPartition {
     return 0;
   }
 
-  /// Of the first batch at or after a time, which is exact enough here; -1 if there is none.
+  /// The offset of the first batch at or after a time, which is exact enough here; -1 if there is
+  /// none.
   std::int64_t first_at(std::int64_t timestamp) const {
     for (const SharedBytes& batch : batches) {
       auto view = record::BatchView::front_of(batch.view());

@@ -7,7 +7,7 @@
 namespace weir::client {
 namespace {
 
-/// More than what a record adds beside its bytes.
+/// An upper bound of what a record adds to its own bytes.
 constexpr std::size_t kRecordOverhead = 64;
 constexpr std::size_t kHeaderOverhead = 16;
 
@@ -16,13 +16,23 @@ std::size_t size_of(const OutgoingRecord& record) {
   if (record.key) size += record.key->size();
   if (record.value) size += record.value->size();
   for (const auto& [key, value] : record.headers)
-    size += key.size() + value.size() + kHeaderOverhead;
+    size += key.size() + (value ? value->size() : 0) + kHeaderOverhead;
   return size;
 }
 
 std::optional<Bytes> bytes_of(const std::optional<std::string>& text) {
   if (!text) return std::nullopt;
   return as_bytes(*text);
+}
+
+void add_to(record::BatchBuilder& batch, const OutgoingRecord& record, WallMillis now) {
+  std::vector<record::NewHeader> headers;
+  headers.reserve(record.headers.size());
+  for (const auto& [key, value] : record.headers) headers.push_back({key, bytes_of(value)});
+  batch.append({.timestamp = record.timestamp.value_or(now),
+                .key = bytes_of(record.key),
+                .value = bytes_of(record.value),
+                .headers = headers});
 }
 
 }  // namespace
@@ -37,13 +47,16 @@ Producer::Producer(Cluster& cluster, rt::Random& random, ProducerOptions options
       changed_(loop_),
       scope_(loop_) {
   if (options_.acks != -1) options_.idempotent = false;
+  // Half leaves room for the batch's header, and for a codec that makes it longer.
+  options_.batch_bytes_max = std::min(options_.batch_bytes_max, options_.message_bytes_max / 2);
 }
 
 Producer::~Producer() = default;
 
-std::size_t Producer::in_flight_max() const {
+std::size_t Producer::in_flight_max(const Partition& partition) const {
   // Without sequences the broker cannot notice that a retried batch comes after its successor.
-  return options_.idempotent ? kProduceInFlightMax : 1;
+  // Nor need it notice before it has taken a first one: it may accept any sequence then.
+  return options_.idempotent && partition.has_delivered ? kProduceInFlightMax : 1;
 }
 
 PartitionIndex Producer::choose_partition(const std::string& topic, const OutgoingRecord& record,
@@ -95,15 +108,36 @@ rt::Task<Result<void>> Producer::ensure_producer_id() {
     }
     Error error = answer ? to_error(answer->error_code) : answer.error();
     bool again = answer ? traits_of(answer->error_code).retriable : is_retriable(error);
-    if (!again || !co_await cluster_.pause(attempt, deadline)) co_return std::unexpected(error);
+    if (!again || !co_await cluster_.pause(attempt, deadline))
+      co_return with_context(error, "asking for a producer id");
   }
   co_return Result<void>();
 }
 
-rt::Task<Result<void>> Producer::send(std::string topic, OutgoingRecord record) {
-  std::size_t size = size_of(record);
+Result<void> Producer::check(const OutgoingRecord& record) const {
+  if (options_.keys_required && !record.key)
+    return fail(ErrorCode::invalid_argument,
+                "the record has no key, which a compacted topic needs");
+  const std::size_t size = size_of(record);
   if (size > options_.buffered_bytes_max)
-    co_return fail(ErrorCode::too_large, "the record is larger than the producer's buffer");
+    return fail(ErrorCode::too_large, "the record is larger than the producer's buffer of " +
+                                          std::to_string(options_.buffered_bytes_max) + " bytes");
+  if (size <= options_.message_bytes_max / 2) return {};
+  // So large a record gets a batch of its own, and the limit is for that batch when compressed.
+  record::BatchBuilder alone({.codec = options_.codec});
+  add_to(alone, record, loop_.wall_now());
+  Result<Buffer> batch = std::move(alone).finish();
+  if (!batch) return std::unexpected(batch.error());
+  if (batch->size() <= options_.message_bytes_max) return {};
+  return fail(ErrorCode::too_large, "MESSAGE_TOO_LARGE: the record takes " +
+                                        std::to_string(batch->size()) +
+                                        " bytes, more than the topic's max.message.bytes=" +
+                                        std::to_string(options_.message_bytes_max));
+}
+
+rt::Task<Result<void>> Producer::send(std::string topic, OutgoingRecord record) {
+  WEIR_CO_TRY(check(record));
+  std::size_t size = size_of(record);
   WEIR_CO_TRY(co_await ensure_producer_id());
   Result<Partition*> partition = co_await partition_for(topic, record);
   if (!partition) co_return std::unexpected(partition.error());
@@ -129,28 +163,24 @@ void Producer::append(Partition& partition, const OutgoingRecord& record) {
         .producer_epoch = producer_epoch_,
         .base_sequence = options_.idempotent ? partition.next_sequence : record::no_sequence});
     partition.filling_bytes = 0;
+    partition.filling_first_tag = record.tag;
     partition.linger_until = loop_.now() + options_.linger;
     ++batches_open_;
     partition.changed.notify_all();
   }
-  std::vector<record::NewHeader> headers;
-  headers.reserve(record.headers.size());
-  for (const auto& [key, value] : record.headers) headers.push_back({key, as_bytes(value)});
-  partition.filling->append({.timestamp = record.timestamp.value_or(loop_.wall_now()),
-                             .key = bytes_of(record.key),
-                             .value = bytes_of(record.value),
-                             .headers = headers});
+  add_to(*partition.filling, record, loop_.wall_now());
   partition.filling_bytes += size;
   buffered_bytes_ += size;
   if (partition.filling_bytes >= options_.batch_bytes_max) seal(partition);
 }
 
-/// Makes the batch that fills ready to be sent.
+/// Closes the open batch and makes it ready to be sent.
 void Producer::seal(Partition& partition) {
   if (!partition.filling) return;
   Batch& batch = partition.batches.emplace_back();
   batch.records = partition.filling->records();
   batch.buffered = partition.filling_bytes;
+  batch.first_tag = partition.filling_first_tag;
   batch.overdue = loop_.now() + options_.delivery_timeout;
   Result<Buffer> bytes = std::move(*partition.filling).finish();
   partition.filling.reset();

@@ -6,7 +6,9 @@
 // duplicate. A batch that fails for good ends its partition: what follows it is failed too.
 //
 // Memory is bounded: `send` waits while too much is buffered. Lives on the cluster's loop; `close`
-// must have ended before it dies.
+// must have ended before it is destroyed.
+//
+// Tests: client_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -25,38 +27,47 @@
 namespace weir::client {
 
 struct ProducerOptions {
-  /// -1 all, 1 leader, 0 none (no answer, no offsets). Other than -1 is not idempotent.
+  /// Who acknowledges: -1 all, 1 the leader, 0 nobody (no answer, no offsets). Only -1 allows
+  /// idempotence.
   std::int16_t acks = -1;
   bool idempotent = true;
   codec::Codec codec = codec::Codec::none;
   std::size_t batch_bytes_max = kProduceBatchBytesDefault;
   Duration linger = kProduceLingerDefault;
-  /// From the moment a batch is complete until it counts as failed.
+  /// The time from the moment a batch is complete until it counts as failed.
   Duration delivery_timeout = kDeliveryTimeoutDefault;
   std::size_t buffered_bytes_max = kProduceBufferBytesMax;
+  /// What the topic takes, where the caller knows it: its max.message.bytes, and whether it is
+  /// compacted. A record that breaks these is refused alone, before it can end its partition.
+  std::size_t message_bytes_max = SIZE_MAX;
+  bool keys_required = false;
 };
 
 struct OutgoingRecord {
   std::optional<std::string> key;
   std::optional<std::string> value;
-  std::vector<std::pair<std::string, std::string>> headers;
-  /// Nothing = now.
+  std::vector<std::pair<std::string, std::optional<std::string>>> headers;
+  /// The record's time; if unset, the present time is used.
   std::optional<WallMillis> timestamp;
-  /// Nothing = by the hash of the key, as Kafka's clients do, else a random one per batch.
+  /// If no partition is set, the key's hash chooses one, as in Kafka's clients; records without a
+  /// key get a random one per batch.
   std::optional<PartitionIndex> partition;
+  /// The caller's own number for the record, growing from record to record; see `first_failed_tag`.
+  std::uint64_t tag = 0;
 };
 
-/// Told of every batch, once.
+/// A listener is told once of the outcome of every batch.
 class DeliveryListener {
  public:
   virtual ~DeliveryListener() = default;
   struct Delivery {
     std::string_view topic;
     PartitionIndex partition;
-    /// -1 with acks=0, and for a duplicate whose offset the broker no longer knows.
+    /// The batch's first offset; -1 with acks=0, and for a duplicate whose offset the broker no
+    /// longer knows.
     Offset base_offset{-1};
     std::int32_t records = 0;
-    /// Null on success.
+    /// Why the batch failed; null on success.
     const Error* error = nullptr;
   };
   virtual void on_delivery(const Delivery& delivery) = 0;
@@ -69,10 +80,13 @@ class Producer {
            DeliveryListener* listener = nullptr);
   ~Producer();
 
+  /// Whether the options allow this record at all. Errors: too_large, invalid_argument.
+  Result<void> check(const OutgoingRecord& record) const;
   /// Queues one record; waits for room. Errors: not_found (topic or partition), invalid_argument,
   /// too_large, and the error that ended the partition.
   rt::Task<Result<void>> send(std::string topic, OutgoingRecord record);
-  /// Sends what lingers and waits until all is delivered or failed. The first failure, if any.
+  /// Sends what lingers and waits until all is delivered or failed. Returns the first failure, if
+  /// any.
   rt::Task<Result<void>> flush();
   /// Ends without waiting for deliveries: what is not delivered fails with `cancelled`. Requests
   /// that are under way are waited for; `Cluster::shut` before ends them at once.
@@ -80,6 +94,8 @@ class Producer {
 
   std::uint64_t records_delivered() const { return records_delivered_; }
   std::uint64_t records_failed() const { return records_failed_; }
+  /// The lowest tag of a record that failed. After a flush all below it are delivered.
+  std::optional<std::uint64_t> first_failed_tag() const { return first_failed_tag_; }
 
  private:
   struct Batch;
@@ -98,9 +114,9 @@ class Producer {
   rt::Task<Result<NodeId>> leader_of(Partition& partition, MonoTime deadline);
   rt::Task<Error> attempt(Partition& partition, Batch& batch);
   rt::Task<void> recover(Partition& partition);
-  void settle(Partition& partition);
+  void report_finished(Partition& partition);
   void finish(Partition& partition, Batch& batch, const std::optional<Error>& error);
-  std::size_t in_flight_max() const;
+  std::size_t in_flight_max(const Partition& partition) const;
 
   Cluster& cluster_;
   rt::Loop& loop_;
@@ -117,6 +133,7 @@ class Producer {
   std::uint64_t records_delivered_ = 0;
   std::uint64_t records_failed_ = 0;
   std::optional<Error> first_failure_;
+  std::optional<std::uint64_t> first_failed_tag_;
   bool flushing_ = false;
   bool closing_ = false;
   rt::Event changed_;

@@ -8,7 +8,7 @@ namespace weir::client {
 
 rt::Task<void> Producer::drive(Partition& partition) {
   while (!closing_ || partition.under_way != 0) {
-    settle(partition);
+    report_finished(partition);
     if (closing_ && partition.under_way == 0) break;
     bool failed = false;
     for (const Batch& batch : partition.batches) failed |= batch.again;
@@ -28,14 +28,14 @@ rt::Task<void> Producer::drive(Partition& partition) {
       batch.done = true;
       batch.error = Error{ErrorCode::cancelled, "the producer was closed"};
     }
-  settle(partition);
+  report_finished(partition);
 }
 
-/// Starts what may be sent now; gives when the batch that fills has lingered enough.
+/// Starts what may be sent now, and returns when the open batch will have lingered enough.
 std::optional<MonoTime> Producer::launch(Partition& partition) {
   if (partition.filling && (flushing_ || loop_.now() >= partition.linger_until)) seal(partition);
   for (Batch& batch : partition.batches) {
-    if (partition.under_way >= in_flight_max()) break;
+    if (partition.under_way >= in_flight_max(partition)) break;
     if (batch.under_way || batch.done) continue;
     batch.under_way = true;
     ++partition.under_way;
@@ -55,7 +55,9 @@ rt::Task<void> Producer::transmit(Partition& partition, Batch& batch) {
   if (batch.done) {
     batch.error.reset();
   } else {
-    batch.error = std::move(error);
+    // A last attempt that ran out of time says less than the refusal before it.
+    const bool was_refused = batch.error && batch.error->is(ErrorCode::unavailable);
+    if (!was_refused || !error.is(ErrorCode::timed_out)) batch.error = std::move(error);
     batch.done = !batch.again;
   }
   partition.changed.notify_all();
@@ -75,8 +77,8 @@ rt::Task<Result<NodeId>> Producer::leader_of(Partition& partition, MonoTime dead
   co_return fail(ErrorCode::unavailable, "the partition has no leader");
 }
 
-/// One attempt. Sets `done` on success, `again` when another attempt may help; else the error is
-/// final.
+/// Makes one attempt. Sets `done` on success, `again` when another attempt may help; else the error
+/// is final.
 rt::Task<Error> Producer::attempt(Partition& partition, Batch& batch) {
   MonoTime deadline = std::min(batch.overdue, loop_.now() + kRequestTimeout);
   Result<NodeId> leader = co_await leader_of(partition, deadline);
@@ -86,8 +88,7 @@ rt::Task<Error> Producer::attempt(Partition& partition, Batch& batch) {
   }
   wire::ProduceRequest request;
   request.acks = options_.acks;
-  request.timeout_ms = narrow<std::int32_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(kRequestTimeout).count());
+  request.timeout_ms = cluster_.request_timeout_ms(deadline);
   auto& item = request.topic_data.emplace_back();
   item.name = partition.topic;
   item.partition_data.push_back(
@@ -111,7 +112,7 @@ rt::Task<Error> Producer::attempt(Partition& partition, Batch& batch) {
   if (answer->responses.empty() || answer->responses.front().partition_responses.empty())
     co_return Error{ErrorCode::corrupt, "the answer to Produce names no partition"};
   const auto& result = answer->responses.front().partition_responses.front();
-  if (result.error_code == 0 || is(result.error_code, KafkaCode::duplicate_sequence_number)) {
+  if (result.error_code == 0 || is(result.error_code, KafkaError::duplicate_sequence_number)) {
     batch.done = true;
     if (result.error_code == 0) batch.base_offset = Offset(result.base_offset);
     co_return Error{};
@@ -120,8 +121,8 @@ rt::Task<Error> Producer::attempt(Partition& partition, Batch& batch) {
   if (traits.refresh_metadata) cluster_.forget(partition.topic);
   // A batch behind one that failed is out of order without being wrong.
   bool is_first = &batch == &partition.batches.front();
-  bool overtook = !is_first && (is(result.error_code, KafkaCode::out_of_order_sequence_number) ||
-                                is(result.error_code, KafkaCode::unknown_producer_id));
+  bool overtook = !is_first && (is(result.error_code, KafkaError::out_of_order_sequence_number) ||
+                                is(result.error_code, KafkaError::unknown_producer_id));
   batch.again = traits.retriable || overtook;
   co_return to_error(result.error_code, result.error_message);
 }
@@ -140,7 +141,7 @@ rt::Task<void> Producer::recover(Partition& partition) {
 }
 
 /// Reports finished batches in order, and fails the rest of a partition that has ended.
-void Producer::settle(Partition& partition) {
+void Producer::report_finished(Partition& partition) {
   while (!partition.batches.empty()) {
     Batch& batch = partition.batches.front();
     if (partition.ended && !batch.under_way && !batch.done) {
@@ -163,7 +164,9 @@ void Producer::finish(Partition& partition, Batch& batch, const std::optional<Er
           Error{error->code, partition.topic + " partition " +
                                  std::to_string(partition.index.value) + ": " + error->message};
     if (!partition.ended) partition.ended = *error;
+    first_failed_tag_ = std::min(first_failed_tag_.value_or(UINT64_MAX), batch.first_tag);
   } else {
+    partition.has_delivered = true;
     records_delivered_ += narrow<std::uint64_t>(batch.records);
   }
   if (listener_)

@@ -22,10 +22,10 @@ namespace weir::codec {
 /// The values are those of the attribute bits of a record batch.
 enum class Codec : std::uint8_t { none = 0, gzip = 1, snappy = 2, lz4 = 3, zstd = 4 };
 
-/// As in Kafka's option `compression.type`; `none` is "none".
+/// Names a codec as in Kafka's option `compression.type`; `none` is "none".
 std::string_view to_string(Codec codec);
 std::optional<Codec> codec_of_name(std::string_view name);
-/// From the three low attribute bits; 5, 6 and 7 are not assigned.
+/// Takes the codec from the three low attribute bits; 5, 6 and 7 are not assigned.
 std::optional<Codec> codec_of_attribute(unsigned bits);
 
 /// The format's own default level.

@@ -50,7 +50,7 @@ std::vector<std::string> samples(unsigned seed) {
   return texts;
 }
 
-TEST(Codec, NamesAndNumbersAreThoseOfKafka) {
+TEST(Codec, names_and_numbers_are_those_of_kafka) {
   constexpr std::array<std::string_view, 5> names = {"none", "gzip", "snappy", "lz4", "zstd"};
   for (unsigned i = 0; i < names.size(); ++i) {
     EXPECT_EQ(to_string(*codec_of_attribute(i)), names[i]);
@@ -60,7 +60,7 @@ TEST(Codec, NamesAndNumbersAreThoseOfKafka) {
   EXPECT_FALSE(codec_of_name("brotli").has_value());
 }
 
-TEST(Codec, RoundTripsEveryCodecAndSize) {
+TEST(Codec, round_trips_every_codec_and_size) {
   const unsigned seed = std::random_device{}();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   for (const std::string& text : samples(seed))
@@ -73,7 +73,7 @@ TEST(Codec, RoundTripsEveryCodecAndSize) {
     }
 }
 
-TEST(Codec, RoundTripsEveryLevel) {
+TEST(Codec, round_trips_every_level) {
   std::string text = samples(1).back();
   text.resize(50'000);
   for (int level : {-1, 1, 6, 9})
@@ -84,7 +84,7 @@ TEST(Codec, RoundTripsEveryLevel) {
     EXPECT_TRUE(decompressed(Codec::zstd, compressed(Codec::zstd, text, level)) == text);
 }
 
-TEST(Codec, RefusesLevelsThatKafkaRefuses) {
+TEST(Codec, refuses_levels_that_kafka_refuses) {
   const std::vector<std::pair<Codec, int>> bad = {
       {Codec::none, 1},  {Codec::gzip, 0},   {Codec::gzip, 10},
       {Codec::gzip, -2}, {Codec::snappy, 1}, {Codec::lz4, 0},
@@ -97,7 +97,7 @@ TEST(Codec, RefusesLevelsThatKafkaRefuses) {
   }
 }
 
-TEST(Codec, JoinsMembersAndFrames) {
+TEST(Codec, joins_members_and_frames) {
   for (Codec codec : kCompressing) {
     std::string joined = compressed(codec, "one ") + compressed(codec, "") +
                          compressed(codec, std::string(100'000, 'z'));
@@ -107,7 +107,7 @@ TEST(Codec, JoinsMembersAndFrames) {
   }
 }
 
-TEST(Codec, EveryTruncationIsAnError) {
+TEST(Codec, every_truncation_is_an_error) {
   std::string text = samples(2).back().substr(0, 3000);
   for (Codec codec : kCompressing) {
     std::string packed = compressed(codec, text);
@@ -123,13 +123,13 @@ TEST(Codec, EveryTruncationIsAnError) {
   }
 }
 
-TEST(Codec, RubbishBehindTheDataIsAnError) {
+TEST(Codec, rubbish_behind_the_data_is_an_error) {
   for (Codec codec : kCompressing)
     EXPECT_EQ(decompressed(codec, compressed(codec, "text") + "rubbish"), "<corrupt>")
         << to_string(codec);
 }
 
-TEST(Codec, DamageNeverCrashesOrPassesTheLimit) {
+TEST(Codec, damage_never_crashes_or_passes_the_limit) {
   const unsigned seed = std::random_device{}();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   std::mt19937 random(seed);
@@ -149,7 +149,7 @@ TEST(Codec, DamageNeverCrashesOrPassesTheLimit) {
   }
 }
 
-TEST(Codec, ABombStopsAtTheLimit) {
+TEST(Codec, a_bomb_stops_at_the_limit) {
   std::string zeros(50'000'000, '\0');
   for (Codec codec : kCompressing)
     EXPECT_EQ(decompressed(codec, compressed(codec, zeros), 1'000'000), "<too_large>")
@@ -157,17 +157,17 @@ TEST(Codec, ABombStopsAtTheLimit) {
 }
 
 // Made by Python's gzip module.
-TEST(Gzip, ReadsReferenceBytes) {
+TEST(Gzip, reads_reference_bytes) {
   EXPECT_EQ(
       decompressed(Codec::gzip, from_hex("1f8b0800000000000203cb48cdc9c9070086a6103605000000")),
       "hello");
 }
 
-TEST(Gzip, DoesNotTakeZlibOrRawDeflate) {
+TEST(Gzip, does_not_take_zlib_or_raw_deflate) {
   EXPECT_EQ(decompressed(Codec::gzip, from_hex("789ccb48cdc9c90700062c0215")), "<corrupt>");
 }
 
-TEST(Snappy, ReadsARawBlockAsOtherClientsSendIt) {
+TEST(Snappy, reads_a_raw_block_as_other_clients_send_it) {
   // Length 5, a literal of 5 bytes.
   EXPECT_EQ(decompressed(Codec::snappy, from_hex("051068656c6c6f")), "hello");
   EXPECT_EQ(decompressed(Codec::snappy, from_hex("00")), "");
@@ -175,17 +175,17 @@ TEST(Snappy, ReadsARawBlockAsOtherClientsSendIt) {
   EXPECT_EQ(decompressed(Codec::snappy, from_hex("061068656c6c6f")), "<corrupt>");
 }
 
-TEST(Snappy, RefusesABlockThatClaimsTheImpossible) {
+TEST(Snappy, refuses_a_block_that_claims_the_impossible) {
   // 2^31 bytes out of six.
   EXPECT_EQ(decompressed(Codec::snappy, from_hex("80808080081068")), "<corrupt>");
 }
 
-TEST(Snappy, WritesTheFramingOfSnappyJava) {
+TEST(Snappy, writes_the_framing_of_snappy_java) {
   std::string packed = compressed(Codec::snappy, "hello");
   EXPECT_EQ(to_hex(as_bytes(packed)), "82534e4150505900000000010000000100000007051068656c6c6f");
 }
 
-TEST(Snappy, RefusesBadFraming) {
+TEST(Snappy, refuses_bad_framing) {
   const std::string header = from_hex("82534e41505059000000000100000001");
   EXPECT_EQ(decompressed(Codec::snappy, header + from_hex("00000000")), "<corrupt>");
   EXPECT_EQ(decompressed(Codec::snappy, header + from_hex("ffffffff")), "<corrupt>");
@@ -194,13 +194,13 @@ TEST(Snappy, RefusesBadFraming) {
 }
 
 // Made by the command `lz4`, with its default of a checksum over the content.
-TEST(Lz4, ReadsReferenceBytes) {
+TEST(Lz4, reads_reference_bytes) {
   EXPECT_EQ(decompressed(Codec::lz4, from_hex("04224d186440a70500008068656c6c6f00000000f97700fb")),
             "hello");
 }
 
 // The command's option -BD, which Java does not read, but other clients do; two blocks of "a".
-TEST(Lz4, ReadsFramesOfDependentBlocks) {
+TEST(Lz4, reads_frames_of_dependent_blocks) {
   std::string packed = from_hex("04224d184c407011010000000000640b0100001f610100") +
                        std::string(256, '\xff') +
                        from_hex(
@@ -209,23 +209,23 @@ TEST(Lz4, ReadsFramesOfDependentBlocks) {
   EXPECT_TRUE(decompressed(Codec::lz4, packed) == std::string(70'000, 'a'));
 }
 
-TEST(Lz4, WritesFramesThatJavaReads) {
+TEST(Lz4, writes_frames_that_java_reads) {
   std::string packed = compressed(Codec::lz4, "hello");
   // Version 1, independent blocks, no checksums; blocks of 64 KiB.
   EXPECT_EQ(to_hex(as_bytes(packed.substr(0, 6))), "04224d186040");
 }
 
 // Made by the command `zstd`, which adds a checksum.
-TEST(Zstd, ReadsReferenceBytes) {
+TEST(Zstd, reads_reference_bytes) {
   EXPECT_EQ(decompressed(Codec::zstd, from_hex("28b52ffd045829000068656c6c6fa36d9f88")), "hello");
 }
 
-TEST(Zstd, SkipsSkippableFrames) {
+TEST(Zstd, skips_skippable_frames) {
   std::string skippable = from_hex("502a4d1803000000616263");
   EXPECT_EQ(decompressed(Codec::zstd, skippable + compressed(Codec::zstd, "hello")), "hello");
 }
 
-TEST(Zstd, BelievesNoClaimBeyondReason) {
+TEST(Zstd, believes_no_claim_beyond_reason) {
   // A frame header that states a content of 2^62 bytes and then ends.
   EXPECT_EQ(decompressed(Codec::zstd, from_hex("28b52ffdc0300000000000000040")), "<corrupt>");
 }

@@ -11,9 +11,10 @@
 
 namespace weir::codec {
 
-/// Of `bytes`; or, if `previous` is the checksum of what stands before them, of both together.
+/// Returns the checksum of `bytes`. If `previous` is the checksum of the bytes before them, the
+/// result covers both.
 std::uint32_t crc32c(Bytes bytes, std::uint32_t previous = 0);
-/// Of all parts in order.
+/// Returns the checksum of all parts in order.
 std::uint32_t crc32c(const BytesChain& chain, std::uint32_t previous = 0);
 
 /// The checksum of A followed by B, from those of A and of B, in time logarithmic in B's length.

@@ -10,14 +10,14 @@ namespace weir::codec {
 namespace {
 
 // RFC 3720, appendix B.4, and the usual check value.
-TEST(Crc32c, MatchesThePublishedVectors) {
+TEST(Crc32c, matches_the_published_vectors) {
   EXPECT_EQ(crc32c(Bytes()), 0u);
   EXPECT_EQ(crc32c(as_bytes("123456789")), 0xe3069283u);
   EXPECT_EQ(crc32c(as_bytes(std::string(32, '\0'))), 0x8a9136aau);
   EXPECT_EQ(crc32c(as_bytes(std::string(32, '\xff'))), 0x62a8ab43u);
 }
 
-TEST(Crc32c, ContinuesAndCombinesOverAnyCut) {
+TEST(Crc32c, continues_and_combines_over_any_cut) {
   const unsigned seed = std::random_device{}();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   std::mt19937 random(seed);
@@ -34,7 +34,7 @@ TEST(Crc32c, ContinuesAndCombinesOverAnyCut) {
   }
 }
 
-TEST(Crc32c, OfAChainIsThatOfItsBytes) {
+TEST(Crc32c, of_a_chain_is_that_of_its_bytes) {
   BytesChain chain;
   EXPECT_EQ(crc32c(chain), 0u);
   chain.append(SharedBytes::copy_of(as_bytes("1234")));

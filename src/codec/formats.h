@@ -1,6 +1,8 @@
 // The formats behind `codec.h`, one file each. Private to this layer.
 //
-// Whoever calls has checked the length of the input, `size_max`, and the level.
+// The caller has checked the length of the input, `size_max`, and the level.
+//
+// Tests: codec_test.cc.
 #pragma once
 
 #include "base/bytes.h"

@@ -3,6 +3,8 @@
 // Starts small and doubles, so memory is at most twice the output plus a constant, however much the
 // input claims. Holds one byte more than `size_max`: that this byte was needed is how "too large"
 // is told from "exactly full". Owned by one call.
+//
+// Tests: codec_test.cc.
 #pragma once
 
 #include <algorithm>
@@ -26,12 +28,12 @@ class BoundedOutput {
     buffer_ = Buffer::make(std::min({first, believed, size_max + 1}));
   }
 
-  /// Never empty, unless the limit is passed.
+  /// The space to write into next; it is empty only once the limit is passed.
   MutableBytes room() {
     if (size_ == buffer_.size() && size_ <= size_max_) grow();
     return buffer_.data().subspan(size_);
   }
-  /// `bytes` of the room were written.
+  /// Records that `bytes` of the room were written.
   void advance(std::size_t bytes) {
     ENSURE(bytes <= buffer_.size() - size_);
     size_ += bytes;

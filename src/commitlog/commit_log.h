@@ -4,7 +4,7 @@
 // Everything that weir promises about order rests on `create`: of all writers that ever try
 // position n, one wins, and every reader on every broker sees the winner's bytes from then on. The
 // log knows nothing about what entries mean; folding before claiming, nonces, the grace rule and
-// barriers are the duties of the engine (docs/design.md, "Commit log", duties a to g).
+// barriers are the duties of the engine (docs/design.md, "Commit log").
 //
 // `read` and `read_floor` are linearizable: they see every create and raise that was answered
 // before they began. `read` never returns an entry that a later recovery could drop.
@@ -14,6 +14,8 @@
 //
 // Ownership: a log outlives every task that it handed out. Each back end says in its header which
 // loop its tasks end on; none minds several calls at once.
+//
+// conformance_suite.h tests every back end against this contract.
 #pragma once
 
 #include <cstddef>
@@ -45,11 +47,11 @@ class CommitLog {
   /// (the log was rolled back under its writer) or below the floor. The parts of `entry` may not
   /// change until the task ends.
   virtual rt::Task<Result<CreateOutcome>> create(Position at, BytesChain entry) = 0;
-  /// The entry at `at`, or nothing if it is absent. Error corrupt names the object and the
-  /// position; precondition only where guards_floor() says so.
+  /// Reads the entry at `at`, or returns nothing if it is absent. Error corrupt names the object
+  /// and the position; precondition only where guards_floor() says so.
   virtual rt::Task<Result<std::optional<SharedBytes>>> read(Position at) = 0;
 
-  /// The position below which entries may be gone; 0 if it was never raised.
+  /// Reads the position below which entries may be gone, which is 0 if it was never raised.
   virtual rt::Task<Result<Position>> read_floor() = 0;
   /// Raises the floor to at least `to`; a floor that is already there or beyond stays.
   virtual rt::Task<Result<void>> raise_floor(Position to) = 0;
@@ -57,20 +59,18 @@ class CommitLog {
   /// the floor (precondition). What shares a file with later entries may stay.
   virtual rt::Task<Result<void>> remove(Position first, Position last) = 0;
 
-  /// Greatest size of an entry.
-  virtual std::size_t item_bytes_max() const = 0;
   /// True if `create` and `read` themselves refuse positions below the floor (error precondition),
-  /// so that "absent" and "won" are proofs without the grace rule (duty e). False if a read below
-  /// the floor may answer "absent" and a create there may land.
+  /// so that "absent" and "won" are proofs without the grace rule (engine/log/log_proof.h). False
+  /// if a read below the floor may answer "absent" and a create there may land.
   virtual bool guards_floor() const { return false; }
   /// True if each entry is a request of its own to a store elsewhere, so that a replay had better
   /// ask for many at once, by name.
   virtual bool reads_one_by_one() const { return false; }
-  /// For logs and messages: "file:///srv/weir/log/0", without secrets.
+  /// Names the log in messages, without secrets: "file:///srv/weir/log/0".
   virtual std::string describe() const = 0;
 
-  /// For replay: the entries from `from` on, stopping before the first absent one, after `count` of
-  /// them, or before the one that would exceed `bytes_max` in sum (but at least one if it exists).
+  /// Reads the entries from `from` on, stopping before the first absent one, after `count` of them,
+  /// or before the one that would exceed `bytes_max` in sum (but at least one if it exists).
   virtual rt::Task<Result<std::vector<SharedBytes>>> read_many(Position from, std::size_t count,
                                                                std::size_t bytes_max);
 };

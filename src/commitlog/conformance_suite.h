@@ -4,6 +4,7 @@
 #pragma once
 
 #include "commitlog/commit_log.h"
+#include "commitlog/limits.h"
 #include "objstore/conformance_harness.h"
 
 namespace weir::commitlog {
@@ -51,7 +52,7 @@ class CommitLogConformance : public testing::TestWithParam<LogHarnessMaker> {
   std::unique_ptr<LogHarness> harness_;
 };
 
-TEST_P(CommitLogConformance, CreatesDenselyAndEveryBrokerReadsTheSame) {
+TEST_P(CommitLogConformance, creates_densely_and_every_broker_reads_the_same) {
   for (std::uint64_t at = 0; at < 60; ++at) {
     create(at, "entry " + std::to_string(at), at % 5);
     EXPECT_EQ(read(at, (at + 1) % 5), "entry " + std::to_string(at));
@@ -60,7 +61,7 @@ TEST_P(CommitLogConformance, CreatesDenselyAndEveryBrokerReadsTheSame) {
   for (std::uint64_t at = 0; at < 60; ++at) EXPECT_EQ(read(at, 15), "entry " + std::to_string(at));
 }
 
-TEST_P(CommitLogConformance, ATakenPositionStaysAsItIs) {
+TEST_P(CommitLogConformance, a_taken_position_stays_as_it_is) {
   create(0, "first");
   auto again = run(log(1).create(Position(0), entry("second")));
   ASSERT_TRUE(again);
@@ -71,7 +72,7 @@ TEST_P(CommitLogConformance, ATakenPositionStaysAsItIs) {
   EXPECT_EQ(read(0, 1), "first");
 }
 
-TEST_P(CommitLogConformance, OfSixteenRacingCreatorsOneWinsEachPosition) {
+TEST_P(CommitLogConformance, of_sixteen_racing_creators_one_wins_each_position) {
   for (std::uint64_t at = 0; at < 40; ++at) {
     std::vector<rt::Task<Result<CreateOutcome>>> tasks;
     for (std::size_t i = 0; i < LogHarness::kClients; ++i)
@@ -89,7 +90,7 @@ TEST_P(CommitLogConformance, OfSixteenRacingCreatorsOneWinsEachPosition) {
   }
 }
 
-TEST_P(CommitLogConformance, RacingWritersBuildOneChain) {
+TEST_P(CommitLogConformance, racing_writers_build_one_chain) {
   struct Writer {
     static rt::Task<std::uint64_t> run(CommitLog& log, std::size_t who, std::uint64_t wins) {
       std::uint64_t won = 0;
@@ -119,7 +120,7 @@ TEST_P(CommitLogConformance, RacingWritersBuildOneChain) {
   EXPECT_EQ(read(72), "absent");
 }
 
-TEST_P(CommitLogConformance, KeepsEmptyAndLargeEntriesOfManyParts) {
+TEST_P(CommitLogConformance, keeps_empty_and_large_entries_of_many_parts) {
   create(0, "");
   BytesChain chain;
   std::string whole;
@@ -137,22 +138,21 @@ TEST_P(CommitLogConformance, KeepsEmptyAndLargeEntriesOfManyParts) {
   EXPECT_TRUE(read(2, 1) == large);
 }
 
-TEST_P(CommitLogConformance, RefusesWhatIsTooLarge) {
-  auto outcome =
-      run(log().create(Position(0), BytesChain(Buffer::make(log().item_bytes_max() + 1))));
+TEST_P(CommitLogConformance, refuses_what_is_too_large) {
+  auto outcome = run(log().create(Position(0), BytesChain(Buffer::make(kEntryBytesMax + 1))));
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, ErrorCode::too_large);
   EXPECT_EQ(read(0), "absent");
 }
 
-TEST_P(CommitLogConformance, TheEntryMayChangeOnceTheCreateHasEnded) {
+TEST_P(CommitLogConformance, the_entry_may_change_once_the_create_has_ended) {
   SharedBytes bytes = SharedBytes::copy_of(as_bytes("before"));
   ASSERT_TRUE(run(log().create(Position(0), BytesChain(bytes))));
   bytes.mutable_view()[0] = std::byte{'X'};
   EXPECT_EQ(read(0), "before");
 }
 
-TEST_P(CommitLogConformance, ReadsManyUpToTheEndTheCountAndTheBytes) {
+TEST_P(CommitLogConformance, reads_many_up_to_the_end_the_count_and_the_bytes) {
   fill(50);  // 7 or 8 bytes each
   auto many = [&](std::uint64_t from, std::size_t count, std::size_t bytes) {
     auto entries = run(log(3).read_many(Position(from), count, bytes));
@@ -175,7 +175,7 @@ TEST_P(CommitLogConformance, ReadsManyUpToTheEndTheCountAndTheBytes) {
   EXPECT_GT(bytes, 0u);
 }
 
-TEST_P(CommitLogConformance, TheFloorOnlyRises) {
+TEST_P(CommitLogConformance, the_floor_only_rises) {
   fill(20);
   EXPECT_EQ(floor(), 0u);
   ASSERT_TRUE(run(log(1).raise_floor(Position(5))));
@@ -191,7 +191,13 @@ TEST_P(CommitLogConformance, TheFloorOnlyRises) {
   EXPECT_EQ(floor(3), 9u);
 }
 
-TEST_P(CommitLogConformance, RemovesOnlyBelowTheFloor) {
+TEST_P(CommitLogConformance, what_is_read_belongs_to_the_reader) {
+  fill(1);
+  run(log().read(Position(0))).value().value().mutable_view()[0] = std::byte{'?'};
+  EXPECT_EQ(read(0), "entry 0");
+}
+
+TEST_P(CommitLogConformance, removes_only_below_the_floor) {
   fill(20);
   auto refused = run(log().remove(Position(0), Position(0)));
   ASSERT_FALSE(refused);
@@ -209,7 +215,7 @@ TEST_P(CommitLogConformance, RemovesOnlyBelowTheFloor) {
   ASSERT_TRUE(run(log(2).remove(Position(0), Position(9)))) << "a second time";
 }
 
-TEST_P(CommitLogConformance, BelowTheFloorALogRefusesOrSaysThatItDoesNotGuard) {
+TEST_P(CommitLogConformance, below_the_floor_a_log_refuses_or_says_that_it_does_not_guard) {
   fill(20);
   ASSERT_TRUE(run(log().raise_floor(Position(10))));
   ASSERT_TRUE(run(log().remove(Position(0), Position(9))));

@@ -1,12 +1,44 @@
-// Rule 5 of file_directory.h: the directory that we have open is the one that the path leads to,
-// and nobody took away what tells a torn write from a lost one.
-#include <algorithm>
+#include "commitlog/directory_handle.h"
 
-#include "commitlog/file_directory.h"
+#include <span>
+
+#include "commitlog/file_segment.h"
 
 namespace weir::commitlog {
 
-Result<void> FileLogDirectory::check_named(rt::File& file, const std::string& name) const {
+Result<void> DirectoryHandle::make() {
+  Result<void> made = files_.make_directories(path());
+  if (!made) return with_context(std::move(made).error(), "file log");
+  for (std::size_t end = path().rfind('/'); options_.sync && end != 0 && end != std::string::npos;
+       end = path().rfind('/', end - 1)) {
+    Result<void> synced = files_.sync_directory(path().substr(0, end));
+    // A parent that may not be opened, or whose file system has no syncs, was there before us.
+    if (synced) continue;
+    if (!synced.error().is(ErrorCode::unavailable) && !synced.error().is(ErrorCode::out_of_space))
+      break;
+    return with_context(std::move(synced).error(), "file log");
+  }
+  return {};
+}
+
+Result<void> DirectoryHandle::open_lock() {
+  Result<std::unique_ptr<rt::File>> file =
+      files_.open(path_of("lock"), rt::OpenMode::create_or_open);
+  if (!file) return with_context(std::move(file).error(), "file log");
+  lock_file_ = std::move(*file);
+  return {};
+}
+
+Result<std::optional<HeldLock>> DirectoryHandle::try_lock() {
+  Result<bool> locked = lock_file_->try_lock_exclusive();
+  if (!locked) return with_context(std::move(locked).error(), "file log");
+  if (!*locked) return std::nullopt;
+  HeldLock held(*lock_file_);
+  WEIR_TRY(check_in_place());
+  return held;
+}
+
+Result<void> DirectoryHandle::check_named(rt::File& file, const std::string& name) const {
   Result<bool> named = file.is_named();
   if (!named) return with_context(std::move(named).error(), "file log");
   if (*named) return {};
@@ -17,46 +49,33 @@ Result<void> FileLogDirectory::check_named(rt::File& file, const std::string& na
                   "(or accept what is there now), and start them again");
 }
 
-namespace {
-
-/// Neither written whole nor empty. Read more than once, for another process may be writing it.
-bool is_unreadable_mark(rt::File& file) {
-  constexpr int kReads = 3;
-  for (int i = 0; i < kReads; ++i) {
-    RecordBytes bytes{};
-    Result<std::size_t> got = file.read_at(0, bytes);
-    if (!got || *got == 0 || (*got == bytes.size() && decode_mark(bytes))) return false;
-  }
-  return true;
+Result<std::vector<Position>> DirectoryHandle::list_segments() {
+  Result<std::vector<rt::FileSystem::Item>> items = files_.list(path());
+  if (!items) return with_context(std::move(items).error(), "file log");
+  std::vector<Position> firsts;
+  for (const rt::FileSystem::Item& item : *items)
+    if (std::optional<Position> first = position_of_segment_file(item.name))
+      firsts.push_back(*first);
+  return firsts;
 }
 
-}  // namespace
+Result<void> DirectoryHandle::sync_names() {
+  if (!options_.sync) return {};
+  return files_.sync_directory(path());
+}
 
-// Open makes the mark, and its name durable, before any segment can be made. So a missing one was
-// taken away, and with it the knowledge of how far the log was durable: a log that was cut would
-// pass for one with a torn end. One that cannot be read may be what a power loss left of a write.
-Result<void> FileLogDirectory::check_mark() {
-  if (!options_.sync) return {};  // Without syncs a power loss may take the name, too.
-  Result<std::unique_ptr<rt::File>> mark = files_.open(path_of("mark"), rt::OpenMode::read);
-  if (mark && is_unreadable_mark(**mark))
-    logger_.warn("file_log_mark_unreadable",
-                 {{"file", path_of("mark")},
-                  {"advice",
-                   "it says how far the log was durable; if this was no power loss, compare the "
-                   "log with a copy, for an end that was cut off goes unnoticed now"}});
-  if (mark || !mark.error().is(ErrorCode::not_found)) return {};
-  Result<std::vector<rt::FileSystem::Item>> items = files_.list(options_.directory);
-  if (!items) return with_context(std::move(items).error(), "file log");
-  bool any = std::ranges::any_of(*items, [](const rt::FileSystem::Item& item) {
-    return position_of_segment_file(item.name).has_value();
-  });
-  if (!any) return {};
-  return fail(ErrorCode::configuration,
-              "file log " + options_.directory +
-                  " has segment files but no file `mark`, which says how far they were durable; it "
-                  "was deleted, or left out of a copy. Put the whole directory back from one copy. "
-                  "If the segment files are certainly whole, make an empty file " +
-                  path_of("mark") + " and start again");
+Result<void> DirectoryHandle::publish(const NewFile& file, Bytes content) {
+  const std::string temporary = path_of(file.temporary);
+  std::ignore = files_.remove(temporary);  // A crash may have left one.
+  Result<std::unique_ptr<rt::File>> made = files_.open(temporary, rt::OpenMode::create_new);
+  if (!made) return with_context(std::move(made).error(), "file log");
+  Result<void> done = (*made)->write_at(0, std::span(&content, 1));
+  if (done && options_.sync) done = (*made)->sync();
+  if (done) done = files_.rename(temporary, path_of(file.name));
+  if (done) done = sync_names();
+  if (done) return {};
+  std::ignore = files_.remove(temporary);
+  return with_context(std::move(done).error(), "file log");
 }
 
 }  // namespace weir::commitlog

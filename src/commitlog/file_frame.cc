@@ -41,6 +41,22 @@ std::uint32_t header_crc(Bytes header) {
   return codec::crc32c(header.subspan(kPositionAt), codec::crc32c(header.first(kCrcAt)));
 }
 
+/// The first whole frame behind the damage whose place in `rest` and header `fits` accepts.
+template <class Fits>
+std::optional<std::size_t> find_later_frame(Bytes rest, const TailDamage& damage, Fits fits) {
+  std::string_view text = as_text(rest);
+  for (std::size_t at = text.find(kMagic, 1); at != std::string_view::npos;
+       at = text.find(kMagic, at + 1)) {
+    // The cheap questions first: each checksum runs over as many bytes as the header claims.
+    ParsedFrame parsed = parse_frame_header(rest.subspan(at));
+    if (parsed.state != FrameState::whole || parsed.header.position <= damage.expected) continue;
+    if (damage.salt_known && parsed.header.salt != damage.salt) continue;
+    if (fits(at, parsed.header) && parse_frame(rest.subspan(at)).state == FrameState::whole)
+      return at;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 FrameHeaderBytes encode_frame_header(FrameHeader header, const BytesChain& payload) {
@@ -95,18 +111,35 @@ ParsedFrame parse_frame(Bytes bytes) {
   return parsed;
 }
 
-bool later_frame_vouches(Bytes rest, const TailDamage& damage) {
-  std::string_view text = as_text(rest);
-  for (std::size_t at = text.find(kMagic, 1); at != std::string_view::npos;
-       at = text.find(kMagic, at + 1)) {
-    // The cheap questions first: each checksum runs over as many bytes as the header claims.
-    ParsedFrame parsed = parse_frame_header(rest.subspan(at));
-    if (parsed.state != FrameState::whole || parsed.header.durable_end <= damage.offset) continue;
-    if (damage.salt_known && parsed.header.salt != damage.salt) continue;
-    if (parsed.header.position <= damage.expected) continue;
-    if (parse_frame(rest.subspan(at)).state == FrameState::whole) return true;
+Bytes whole_frames(Bytes bytes, SegmentSalt salt) {
+  for (std::size_t end = 0;;) {
+    const ParsedFrame parsed = parse_frame(bytes.subspan(end));
+    if (parsed.state != FrameState::whole || parsed.header.salt != salt) return bytes.first(end);
+    end += kFrameHeaderBytes + parsed.payload.size();
   }
-  return false;
+}
+
+bool later_frame_vouches(Bytes rest, const TailDamage& damage) {
+  const auto vouches = [&](std::size_t, const FrameHeader& header) {
+    return header.durable_end > damage.offset;
+  };
+  return find_later_frame(rest, damage, vouches).has_value();
+}
+
+std::optional<std::size_t> frame_behind_damage(Bytes rest, TailDamage damage) {
+  if (!damage.salt_known) {
+    // A whole frame confirms the salt of the damaged one, unless a client could have guessed it.
+    const ParsedFrame first = parse_frame_header(rest);
+    if (first.state != FrameState::whole || first.header.position != damage.expected ||
+        first.header.salt == SegmentSalt(0))
+      return std::nullopt;
+    damage.salt_known = true;
+    damage.salt = first.header.salt;
+  }
+  return find_later_frame(rest, damage, [&](std::size_t at, const FrameHeader& header) {
+    return header.durable_end >= damage.offset + at &&
+           header.position.value - damage.expected.value <= at / kFrameHeaderBytes;
+  });
 }
 
 }  // namespace weir::commitlog

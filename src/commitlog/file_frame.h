@@ -11,13 +11,14 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 
 #include "base/bytes.h"
 #include "base/ids.h"
 
 namespace weir::commitlog {
 
-/// Random per segment file; in each of its frames.
+/// Each segment file has a random salt, which all of its frames carry.
 using SegmentSalt = Strong<struct SegmentSaltTag, std::uint64_t>;
 
 inline constexpr std::size_t kFrameHeaderBytes = 40;
@@ -29,7 +30,7 @@ enum class FrameKind : std::uint8_t {
 
 struct FrameHeader {
   FrameKind kind = FrameKind::entry;
-  std::uint32_t length = 0;  // of the payload
+  std::uint32_t length = 0;  // bytes in the payload
   std::uint32_t crc = 0;     // CRC32C of the header without this field, then the payload
   Position position;
   std::uint64_t durable_end = 0;  // bytes of this file that were durable when this was written
@@ -40,7 +41,7 @@ struct FrameHeader {
 
 using FrameHeaderBytes = std::array<std::byte, kFrameHeaderBytes>;
 
-/// The header for `payload`, with length and checksum filled in.
+/// Encodes the header for `payload`, with length and checksum filled in.
 FrameHeaderBytes encode_frame_header(FrameHeader header, const BytesChain& payload);
 
 enum class FrameState : unsigned char {
@@ -58,12 +59,16 @@ struct ParsedFrame {
 /// Looks at the frame that begins at `bytes`, checks lengths and checksum. Says nothing about
 /// whether position and salt are the ones expected.
 ParsedFrame parse_frame(Bytes bytes);
-/// The header alone; `cut_off` if there are too few bytes. The checksum is not checked.
+/// Parses only the header, which is `cut_off` if there are too few bytes. The checksum is not
+/// checked.
 ParsedFrame parse_frame_header(Bytes bytes);
 
-/// What is known about the place where the frames of a file stop.
+/// Returns the whole frames of this salt with which `bytes` begins.
+Bytes whole_frames(Bytes bytes, SegmentSalt salt);
+
+/// Describes the place where the frames of a file stop.
 struct TailDamage {
-  std::uint64_t offset = 0;  // of the first byte that is not part of a whole frame
+  std::uint64_t offset = 0;  // the first byte that is not part of a whole frame
   Position expected;         // the position that should stand there
   bool salt_known = false;   // false if no frame of the file is whole before
   SegmentSalt salt;
@@ -72,5 +77,9 @@ struct TailDamage {
 /// `rest` is the file from the damage to its end. True if a later frame proves that the bytes at
 /// the damage were durable once: corruption, not a torn write.
 bool later_frame_vouches(Bytes rest, const TailDamage& damage);
+
+/// Finds where in `rest` the log goes on: at the first whole frame of this file that calls all
+/// before it durable. Returns nothing if there is none, or the salt of the file cannot be told.
+std::optional<std::size_t> frame_behind_damage(Bytes rest, TailDamage damage);
 
 }  // namespace weir::commitlog

@@ -23,7 +23,7 @@ FrameHeader header_at(std::uint64_t position, std::uint64_t durable_end = 0) {
   return header;
 }
 
-TEST(FileFrame, GivesBackWhatWasEncoded) {
+TEST(FileFrame, gives_back_what_was_encoded) {
   std::string bytes = frame("payload", header_at(12, 345));
   const std::string longer = bytes + "more";
   ParsedFrame parsed = parse_frame(as_bytes(longer));
@@ -37,7 +37,7 @@ TEST(FileFrame, GivesBackWhatWasEncoded) {
 }
 
 // The golden bytes of docs/formats/file-log.md, not computed by this code.
-TEST(FileFrame, HasTheLayoutOfItsPage) {
+TEST(FileFrame, has_the_layout_of_its_page) {
   FrameHeader header = header_at(0x0102, 0x0304);
   header.salt = SegmentSalt(0x1122334455667788u);
   EXPECT_EQ(to_hex(as_bytes(frame("abc", header))),
@@ -65,7 +65,7 @@ TEST(FileFrame, HasTheLayoutOfItsPage) {
             "0000000000000000");
 }
 
-TEST(FileFrame, CutAtAnyByteIsNeverWhole) {
+TEST(FileFrame, cut_at_any_byte_is_never_whole) {
   std::string bytes = frame("some payload", header_at(3));
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     ParsedFrame parsed = parse_frame(as_bytes(bytes).first(size));
@@ -74,7 +74,7 @@ TEST(FileFrame, CutAtAnyByteIsNeverWhole) {
   EXPECT_EQ(parse_frame(as_bytes(bytes)).state, FrameState::whole);
 }
 
-TEST(FileFrame, AnyFlippedBitIsNoticed) {
+TEST(FileFrame, any_flipped_bit_is_noticed) {
   std::string bytes = frame("some payload", header_at(3, 9));
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     for (int bit = 0; bit < 8; ++bit) {
@@ -85,7 +85,7 @@ TEST(FileFrame, AnyFlippedBitIsNoticed) {
   }
 }
 
-TEST(FileFrame, ZerosAndOverlongLengthsAreBad) {
+TEST(FileFrame, zeros_and_overlong_lengths_are_bad) {
   EXPECT_EQ(parse_frame(as_bytes(std::string(100, '\0'))).state, FrameState::bad);
   std::string bytes = frame("x", header_at(0));
   std::uint32_t huge = kEntryBytesMax + 1;
@@ -93,7 +93,7 @@ TEST(FileFrame, ZerosAndOverlongLengthsAreBad) {
   EXPECT_EQ(parse_frame(as_bytes(bytes)).state, FrameState::bad);
 }
 
-TEST(FileFrame, ALaterFrameVouchesOnlyIfItCallsTheDamageDurable) {
+TEST(FileFrame, a_later_frame_vouches_only_if_it_calls_the_damage_durable) {
   std::string bad(60, '?');
   TailDamage damage{1'000, Position(5), true, SegmentSalt(77)};
   auto vouched = [&](const std::string& later) {
@@ -113,7 +113,7 @@ TEST(FileFrame, ALaterFrameVouchesOnlyIfItCallsTheDamageDurable) {
   EXPECT_FALSE(vouched(frame("a record that looks like a frame", foreign)));
 }
 
-TEST(FileRecords, AreReadBackAndDamageIsNoticed) {
+TEST(FileRecords, are_read_back_and_damage_is_noticed) {
   Mark mark{Position(123), SegmentSalt(456), 789};
   RecordBytes bytes = encode_mark(mark);
   EXPECT_EQ(decode_mark(bytes), mark);

@@ -59,21 +59,33 @@ rt::Task<Result<CreateOutcome>> FileLog::create(Position at, BytesChain entry) {
   }
 }
 
-rt::Task<Result<void>> FileLog::make_durable(FileLogDirectory::Segment segment,
-                                             std::uint64_t target) {
-  if (directory_.is_durable(*segment, target)) co_return Result<void>();
+rt::Task<Result<void>> FileLog::make_durable(SharedSegment segment, std::uint64_t target) {
+  Durability& durability = directory_.durability();
+  if (durability.is_durable(*segment, target)) co_return Result<void>();
   rt::Turn::Held one_at_a_time = co_await sync_turn_.take();
   // Whoever had to wait is usually served by the sync that it waited for.
-  if (directory_.is_durable(*segment, target)) co_return Result<void>();
-  FileLogDirectory::SyncPlan plan;
-  {
-    rt::Turn::Held turn = co_await turn_.take();
-    plan = directory_.plan_sync(segment);
+  if (durability.is_durable(*segment, target)) co_return Result<void>();
+  SyncPlan plan;
+  Result<bool> ready = true;
+  for (LockWait wait(loop_);;) {
+    {
+      rt::Turn::Held turn = co_await turn_.take();
+      plan = directory_.plan_sync(segment);
+      if (!plan.has_foreign_bytes()) break;
+      ready =
+          co_await rt::run_blocking(loop_, workers_, [&] { return durability.try_rewrite(plan); });
+    }
+    if (!ready || *ready) break;
+    if (wait.over()) co_return locked(directory_);
+    co_await wait.pause();
   }
-  Result<void> synced =
-      co_await rt::run_blocking(loop_, workers_, [&] { return directory_.sync(plan); });
+  Result<void> synced;
+  if (ready)
+    synced = co_await rt::run_blocking(loop_, workers_, [&] { return durability.sync(plan); });
+  else
+    synced = std::unexpected(std::move(ready).error());
   rt::Turn::Held turn = co_await turn_.take();
-  directory_.finish_sync(plan, synced.has_value());
+  Durability::finish_sync(plan, synced.has_value());
   if (!synced) co_return with_context(std::move(synced).error(), "file log " + segment->path);
   co_return synced;
 }
@@ -84,7 +96,7 @@ rt::Task<Result<FileLogDirectory::Run>> FileLog::locate(Position at, std::size_t
     Result<FileLogDirectory::Run> run = fail(ErrorCode::internal, "");
     {
       rt::Turn::Held turn = co_await turn_.take();
-      if (directory_.knows(at))
+      if (directory_.is_loaded(at))
         run = directory_.locate(at, count, bytes_max);
       else
         run = co_await rt::run_blocking(loop_, workers_,
@@ -109,9 +121,9 @@ rt::Task<Result<void>> FileLog::read_some(Position at, std::size_t count, std::s
     Result<void> read = co_await rt::run_blocking(
         loop_, workers_, [&] { return FileLogDirectory::read_run(*run, entries); });
     if (read || again || !read.error().is(ErrorCode::corrupt)) co_return read;
-    // Perhaps the index is wrong and not the file: see take_in.
+    // Perhaps the index is wrong and not the file: see LogTail::scan_appended.
     rt::Turn::Held turn = co_await turn_.take();
-    FileLogDirectory::doubt(*run->segment);
+    run->segment->doubtful = true;
   }
 }
 
@@ -160,14 +172,15 @@ rt::Task<Result<void>> FileLog::raise_floor(Position to) {
 
 rt::Task<Result<void>> FileLog::remove(Position first, Position last) {
   for (LockWait wait(loop_);;) {
-    Result<bool> done = fail(ErrorCode::internal, "");
+    Result<FileLogDirectory::RemoveStep> step = fail(ErrorCode::internal, "");
     {
       rt::Turn::Held turn = co_await turn_.take();
-      done = co_await rt::run_blocking(loop_, workers_,
-                                       [&] { return directory_.try_remove(first, last); });
+      step = co_await rt::run_blocking(loop_, workers_,
+                                       [&] { return directory_.remove_step(first, last); });
     }
-    if (!done) co_return std::unexpected(std::move(done).error());
-    if (*done) co_return Result<void>();
+    if (!step) co_return std::unexpected(std::move(step).error());
+    if (!step->busy && !step->sync_first) co_return Result<void>();
+    if (step->sync_first) WEIR_CO_TRY(co_await make_durable(step->sync_first, step->end));
     if (wait.over()) co_return locked(directory_);
     co_await wait.pause();
   }

@@ -27,7 +27,6 @@ class FileLog final : public CommitLog {
   rt::Task<Result<Position>> read_floor() override;
   rt::Task<Result<void>> raise_floor(Position to) override;
   rt::Task<Result<void>> remove(Position first, Position last) override;
-  std::size_t item_bytes_max() const override { return kEntryBytesMax; }
   bool guards_floor() const override { return true; }
   std::string describe() const override;
   /// The entries share one block of memory per segment file that was read.
@@ -35,7 +34,7 @@ class FileLog final : public CommitLog {
                                                        std::size_t bytes_max) override;
 
  private:
-  rt::Task<Result<void>> make_durable(FileLogDirectory::Segment segment, std::uint64_t target);
+  rt::Task<Result<void>> make_durable(SharedSegment segment, std::uint64_t target);
   rt::Task<Result<FileLogDirectory::Run>> locate(Position at, std::size_t count,
                                                  std::size_t bytes_max);
   rt::Task<Result<void>> read_some(Position at, std::size_t count, std::size_t bytes_max,

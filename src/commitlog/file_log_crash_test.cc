@@ -15,13 +15,16 @@ namespace {
 /// asks for more.
 std::uint64_t rounds() {
   const char* text = std::getenv("WEIR_TEST_ROUNDS");
-  return text ? std::strtoull(text, nullptr, 10) : 170;
+  return text ? std::strtoull(text, nullptr, 10) : 255;
 }
 
 /// What all brokers of a round have been told.
 struct Answers {
   std::map<std::uint64_t, std::string> entries;
   std::string contradiction;
+  /// Whether the brokers also truncate the log, and the highest floor that one has asked for.
+  bool truncating = false;
+  std::uint64_t floor = 0;
 
   void told(std::uint64_t at, std::string_view text, std::string_view how) {
     auto [found, fresh] = entries.emplace(at, text);
@@ -41,6 +44,12 @@ rt::Task<void> write_and_read(FileLog& log, rt::Random& random, std::string who,
                               std::uint64_t from) {
   std::uint64_t at = from;
   for (int i = 0; i < 40; ++i) {
+    if (answers.truncating && at > answers.floor + 3 && random.below(4) == 0) {
+      const Position floor(answers.floor = at - random.below(4));
+      if (co_await log.raise_floor(floor))
+        std::ignore = co_await log.remove(Position(0), Position(floor.value - 1));
+    }
+    at = std::max(at, answers.floor);
     std::string text = who + " " + std::to_string(i) + " ";
     text.resize(text.size() + random.below(random.below(8) == 0 ? 9'000 : 300), 'x');
     Result<CreateOutcome> outcome = co_await log.create(Position(at), objstore::chain_of(text));
@@ -98,17 +107,20 @@ void check_life(rt::sim::SimWorld& world, const Plan& plan, Answers& answers) {
   FileLog& log = node.make<Broker>(node, plan).client.log();
   struct Check {
     static rt::Task<void> run(FileLog& log, Answers& answers) {
+      const std::uint64_t floor = answers.floor;
       Result<std::vector<SharedBytes>> all =
-          co_await log.read_many(Position(0), 100'000, std::size_t{1} << 30);
+          co_await log.read_many(Position(floor), 100'000, std::size_t{1} << 30);
       EXPECT_TRUE(all) << describe(all.error());
       if (!all) co_return;
+      all->insert(all->begin(), floor, SharedBytes());
       for (const auto& [at, text] : answers.entries) {
+        if (at < floor) continue;
         EXPECT_LT(at, all->size()) << "lost: " << text.substr(0, 20);
         if (at >= all->size()) co_return;
         EXPECT_TRUE(as_text((*all)[at].view()) == text)
             << "position " << at << " was " << text.substr(0, 20);
       }
-      for (std::uint64_t at = 0; at < all->size(); ++at)
+      for (std::uint64_t at = floor; at < all->size(); ++at)
         answers.told(at, as_text((*all)[at].view()), "the replay");
       // The log goes on.
       Result<CreateOutcome> outcome =
@@ -125,7 +137,7 @@ void check_life(rt::sim::SimWorld& world, const Plan& plan, Answers& answers) {
 std::uint64_t run_round(std::uint64_t seed, bool sync) {
   rt::sim::SimWorld world(seed);
   Plan plan{.sync = sync, .entries_max = static_cast<std::uint32_t>(1 + world.random().below(12))};
-  Answers answers;
+  Answers answers{.truncating = seed % 3 == 0};
   for (std::uint64_t life = 0; life < 3; ++life) {
     plan.salt = life;
     run_life(world, plan, answers);
@@ -140,7 +152,7 @@ std::uint64_t run_round(std::uint64_t seed, bool sync) {
   return answers.entries.size();
 }
 
-TEST(FileLogCrash, NothingThatWasAnsweredIsLostOrChanged) {
+TEST(FileLogCrash, nothing_that_was_answered_is_lost_or_changed) {
   std::uint64_t entries = 0;
   for (std::uint64_t seed = 1; seed <= rounds(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -152,7 +164,7 @@ TEST(FileLogCrash, NothingThatWasAnsweredIsLostOrChanged) {
 }
 
 // The canary of the test above: without syncs it must find losses.
-TEST(FileLogCrash, WithoutSyncsItFindsLosses) {
+TEST(FileLogCrash, without_syncs_it_finds_losses) {
   int losses = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     rt::sim::SimWorld world(seed);

@@ -40,7 +40,8 @@ rt::Task<Result<std::vector<SharedBytes>>> FileLogReader::read_many(Position fro
 }
 
 rt::Task<Result<Position>> FileLogReader::read_floor() {
-  co_return co_await rt::run_blocking(parts_.loop, parts_.workers, [&] { return floor_now(); });
+  co_return co_await rt::run_blocking(parts_.loop, parts_.workers,
+                                      [&] { return read_floor_file(); });
 }
 
 Result<std::vector<SharedBytes>> FileLogReader::read_some(Position from, std::size_t count,
@@ -63,11 +64,11 @@ Result<std::vector<SharedBytes>> FileLogReader::read_some(Position from, std::si
   return entries;
 }
 
-/// True: the open segment holds it. False: absent.
+/// Opens the segment that holds the entry. Returns false if the entry is absent.
 Result<bool> FileLogReader::find(Position at) {
   if (file_ && index_.holds(at)) return true;
-  bool at_the_end = segments_.empty() || at >= segments_.back();
-  if (at_the_end) WEIR_TRY(list_segments());
+  // Brokers add files at the end, and replace the first one by its upper part.
+  WEIR_TRY(list_segments());
   auto after = std::upper_bound(segments_.begin(), segments_.end(), at);
   bool is_last = after == segments_.end();
   Result<void> opened =
@@ -75,20 +76,20 @@ Result<bool> FileLogReader::find(Position at) {
                                      std::to_string(at.value) + " is missing");
   if (after != segments_.begin()) opened = open_segment(*std::prev(after));
   if (!opened && opened.error().is(ErrorCode::not_found)) {
-    Result<Position> floor = floor_now();
+    Result<Position> floor = read_floor_file();
     if (!floor) return std::unexpected(std::move(floor).error());
     if (at < *floor)
       return fail(ErrorCode::precondition, "position " + std::to_string(at.value) +
                                                " is below the floor " +
                                                std::to_string(floor->value));
-    if (segments_.empty() && floor->value == 0) return judge_end(at);
+    if (segments_.empty() && floor->value == 0) return check_absence(at);
     return fail(ErrorCode::corrupt, opened.error().message);
   }
   if (!opened) return std::unexpected(std::move(opened).error());
   WEIR_TRY(scan());
   if (index_.holds(at)) return true;
   if (!is_last) return damaged(at);
-  return judge_end(at);
+  return check_absence(at);
 }
 
 Result<void> FileLogReader::list_segments() {
@@ -120,9 +121,9 @@ Result<void> FileLogReader::scan() {
 }
 
 /// What is not in the last segment is absent, unless it was durable once.
-Result<bool> FileLogReader::judge_end(Position at) {
+Result<bool> FileLogReader::check_absence(Position at) {
   RecordBytes bytes;
-  Result<std::size_t> got = small_file("mark", bytes);
+  Result<std::size_t> got = read_small_file("mark", bytes);
   if (!got) return std::unexpected(std::move(got).error());
   std::optional<Mark> mark = decode_mark(Bytes(bytes).first(*got));
   if (mark && (segments_.empty() || mark->segment > segments_.back()))
@@ -159,9 +160,9 @@ Result<SharedBytes> FileLogReader::entry_at(Position at) {
   return frame.slice(kFrameHeaderBytes, frame.size() - kFrameHeaderBytes);
 }
 
-Result<Position> FileLogReader::floor_now() {
+Result<Position> FileLogReader::read_floor_file() {
   RecordBytes bytes;
-  Result<std::size_t> got = small_file("floor", bytes);
+  Result<std::size_t> got = read_small_file("floor", bytes);
   if (!got) return std::unexpected(std::move(got).error());
   if (*got == 0) return Position(0);
   std::optional<Position> floor = decode_floor(Bytes(bytes).first(*got));
@@ -169,8 +170,8 @@ Result<Position> FileLogReader::floor_now() {
   return *floor;
 }
 
-/// 0: there is none.
-Result<std::size_t> FileLogReader::small_file(const char* name, MutableBytes into) {
+/// Returns the number of bytes read, which is 0 if the file does not exist.
+Result<std::size_t> FileLogReader::read_small_file(const char* name, MutableBytes into) {
   auto file = parts_.files.open(directory_ + "/" + name, rt::OpenMode::read);
   if (!file && file.error().is(ErrorCode::not_found)) return 0;
   if (!file) return with_context(std::move(file).error(), "file log");
@@ -180,8 +181,9 @@ Result<std::size_t> FileLogReader::small_file(const char* name, MutableBytes int
 }
 
 std::unexpected<Error> FileLogReader::damaged(Position at) const {
+  const std::uint64_t byte = index_.holds(at) ? index_.begin_of(at) : index_.end;
   return fail(ErrorCode::corrupt, "file log: the entry at position " + std::to_string(at.value) +
-                                      " in " + path_ + " at byte " + std::to_string(index_.end) +
+                                      " in " + path_ + " at byte " + std::to_string(byte) +
                                       " is damaged or missing");
 }
 

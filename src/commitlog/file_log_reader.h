@@ -31,7 +31,7 @@ class FileLogReader final : public CommitLog {
   };
   FileLogReader(Parts parts, std::string directory);
 
-  /// The three that would write: error configuration.
+  /// These three would write, so they fail with the error configuration.
   rt::Task<Result<CreateOutcome>> create(Position at, BytesChain entry) override;
   rt::Task<Result<void>> raise_floor(Position to) override;
   rt::Task<Result<void>> remove(Position first, Position last) override;
@@ -40,30 +40,29 @@ class FileLogReader final : public CommitLog {
   rt::Task<Result<std::vector<SharedBytes>>> read_many(Position from, std::size_t count,
                                                        std::size_t bytes_max) override;
   rt::Task<Result<Position>> read_floor() override;
-  std::size_t item_bytes_max() const override { return kEntryBytesMax; }
   bool guards_floor() const override { return true; }
   std::string describe() const override { return "file://" + directory_; }
 
  private:
-  // On the workers.
+  // These block, and run on the workers.
   Result<std::vector<SharedBytes>> read_some(Position from, std::size_t count,
                                              std::size_t bytes_max);
   Result<bool> find(Position at);
   Result<void> list_segments();
   Result<void> open_segment(Position first);
   Result<void> scan();
-  Result<bool> judge_end(Position at);
+  Result<bool> check_absence(Position at);
   Result<SharedBytes> entry_at(Position at);
-  Result<Position> floor_now();
-  Result<std::size_t> small_file(const char* name, MutableBytes into);
+  Result<Position> read_floor_file();
+  Result<std::size_t> read_small_file(const char* name, MutableBytes into);
   std::unexpected<Error> damaged(Position at) const;
 
   Parts parts_;
   std::string directory_;
   rt::Turn turn_;
-  /// First positions of the segment files.
+  /// The segment files begin at these positions.
   std::vector<Position> segments_;
-  /// The one that was read last.
+  /// The segment that was read last stays open.
   std::unique_ptr<rt::File> file_;
   std::string path_;
   SegmentIndex index_;

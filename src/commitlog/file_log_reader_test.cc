@@ -55,7 +55,7 @@ class FileLogReaderTest : public testing::Test {
   std::unique_ptr<FileLogReader> reader_;
 };
 
-TEST_F(FileLogReaderTest, ReadsWhatABrokerWroteAcrossSegmentsAndFollowsIt) {
+TEST_F(FileLogReaderTest, reads_what_a_broker_wrote_across_segments_and_follows_it) {
   append(0, 10);
   for (std::uint64_t at = 0; at < 10; ++at) EXPECT_EQ(read(at), "e" + std::to_string(at));
   EXPECT_EQ(read(10), "absent");
@@ -71,7 +71,7 @@ TEST_F(FileLogReaderTest, ReadsWhatABrokerWroteAcrossSegmentsAndFollowsIt) {
   EXPECT_EQ(many->size(), 2u) << "at most so many bytes";
 }
 
-TEST_F(FileLogReaderTest, WritesNothing) {
+TEST_F(FileLogReaderTest, writes_nothing) {
   append(0, 5);
   std::size_t before = size_of_directory();
   EXPECT_EQ(read(4), "e4");
@@ -84,7 +84,7 @@ TEST_F(FileLogReaderTest, WritesNothing) {
   EXPECT_EQ(read(5), "absent");
 }
 
-TEST_F(FileLogReaderTest, ATornEndIsAbsentAndADurableOneIsDamaged) {
+TEST_F(FileLogReaderTest, a_torn_end_is_absent_and_a_durable_one_is_damaged) {
   append(0, 3);
   auto file = segment(0);
   std::uint64_t size = file->size().value();
@@ -95,23 +95,24 @@ TEST_F(FileLogReaderTest, ATornEndIsAbsentAndADurableOneIsDamaged) {
   EXPECT_EQ(read(2), "absent");
 }
 
-TEST_F(FileLogReaderTest, DamageBeforeTheLastSegmentIsCorrupt) {
+TEST_F(FileLogReaderTest, damage_before_the_last_segment_is_corrupt) {
   append(0, 10);
   auto file = segment(4);
   flip(*file, kFrameHeaderBytes + 1);
   EXPECT_EQ(read(3), "e3");
   EXPECT_EQ(read(4), "corrupt");
+  EXPECT_EQ(read(5), "e5");
   EXPECT_EQ(read(8), "e8");
 }
 
-TEST_F(FileLogReaderTest, KnowsTheFloorAndWhatIsMissingAboveIt) {
+TEST_F(FileLogReaderTest, knows_the_floor_and_what_is_missing_above_it) {
   append(0, 10);
   ASSERT_TRUE(run_one(runner_, writer().log().raise_floor(Position(5))));
   ASSERT_TRUE(run_one(runner_, writer().log().remove(Position(0), Position(4))));
   EXPECT_EQ(run_one(runner_, reader().read_floor()).value(), Position(5));
   EXPECT_EQ(read(2), "precondition");
   EXPECT_EQ(read(5), "e5");
-  ASSERT_TRUE(files().remove("/log/" + segment_file_name(Position(4))));
+  ASSERT_TRUE(files().remove("/log/" + segment_file_name(Position(5))));
   reader_.reset();
   EXPECT_EQ(read(6), "corrupt");
   EXPECT_EQ(read(8), "e8");

@@ -4,6 +4,8 @@
 // It can only be behind the truth. It spares the other brokers of the directory a sync of their
 // own, and it tells corruption of the last frames from a torn write. The floor is replaced whole.
 // Layout: docs/formats/file-log.md. Pure.
+//
+// Tested in file_frame_test.cc.
 #pragma once
 
 #include <array>
@@ -19,7 +21,8 @@ inline constexpr std::size_t kRecordBytes = 32;
 using RecordBytes = std::array<std::byte, kRecordBytes>;
 
 struct Mark {
-  Position segment;  // its first position
+  /// The segment is named by its first position.
+  Position segment;
   SegmentSalt salt;
   std::uint64_t durable_end = 0;
 
@@ -27,7 +30,7 @@ struct Mark {
 };
 
 RecordBytes encode_mark(const Mark& mark);
-/// Nothing if the bytes are not a whole mark, as after a write that raced with ours.
+/// Returns nothing if the bytes are not a whole mark, as after a write that raced with ours.
 std::optional<Mark> decode_mark(Bytes bytes);
 
 RecordBytes encode_floor(Position floor);

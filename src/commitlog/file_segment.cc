@@ -44,6 +44,23 @@ class Window {
   std::size_t loaded_ = 0;
 };
 
+/// False if no frame shows where the log goes on behind the damage at `index.end`.
+Result<bool> step_over_damage(Window& window, std::uint64_t size, SegmentIndex& index) {
+  if (size > kFileBytesMax) return false;
+  const std::uint64_t wanted = std::min(size - index.end, kFileDamageBytesMax);
+  if (window.from(index.end).size() < wanted) WEIR_TRY(window.load(index.end, wanted));
+  const Bytes rest = window.from(index.end);
+  const std::optional<std::size_t> behind = frame_behind_damage(
+      rest, {index.end, index.next(), index.salt.has_value(), index.salt.value_or(SegmentSalt(0))});
+  if (!behind) return false;
+  const FrameHeader header = parse_frame_header(rest.subspan(*behind)).header;
+  while (index.next() < header.position) index.offsets.push_back(narrow<std::uint32_t>(index.end));
+  index.end += *behind;
+  index.damage_end = index.entries_end = index.end;
+  index.add(header);
+  return true;
+}
+
 }  // namespace
 
 std::uint64_t SegmentIndex::begin_of(Position at) const {
@@ -94,14 +111,16 @@ Result<ScanStop> scan_frames(rt::File& file, std::uint64_t size, SegmentIndex& i
   Window window(file, size);
   while (index.end < size && !index.sealed) {
     ParsedFrame parsed = parse_frame(window.from(index.end));
-    if (parsed.state == FrameState::cut_off) {
-      std::uint64_t wanted = parsed.header.frame_bytes();
-      if (wanted > size - index.end) return ScanStop::damage;
+    const std::uint64_t wanted = parsed.header.frame_bytes();
+    if (parsed.state == FrameState::cut_off && wanted <= size - index.end) {
       WEIR_TRY(window.load(index.end, wanted));
-      continue;
+    } else if (parsed.state == FrameState::whole && index.expects(parsed.header)) {
+      index.add(parsed.header);
+    } else {
+      Result<bool> stepped = step_over_damage(window, size, index);
+      if (!stepped) return std::unexpected(std::move(stepped).error());
+      if (!*stepped) return ScanStop::damage;
     }
-    if (parsed.state == FrameState::bad || !index.expects(parsed.header)) return ScanStop::damage;
-    index.add(parsed.header);
   }
   return ScanStop::end;
 }
@@ -119,6 +138,11 @@ std::optional<Position> position_of_segment_file(const std::string& name) {
   std::from_chars_result result = std::from_chars(name.data(), end, value);
   if (result.ec != std::errc() || result.ptr != end) return std::nullopt;
   return Position(value);
+}
+
+std::string place_text(const std::string& path, Position at, std::uint64_t offset) {
+  return "position " + std::to_string(at.value) + " in " + path + " at byte " +
+         std::to_string(offset);
 }
 
 }  // namespace weir::commitlog

@@ -25,7 +25,6 @@ class ForwardingLog : public CommitLog {
   rt::Task<Result<void>> remove(Position first, Position last) override {
     return inner_.remove(first, last);
   }
-  std::size_t item_bytes_max() const override { return inner_.item_bytes_max(); }
 
  protected:
   CommitLog& inner_;

@@ -34,7 +34,8 @@ rt::Task<Result<std::optional<SharedBytes>>> MemoryLog::read(Position at) {
   std::scoped_lock lock(mutex_);
   if (at < floor_) co_return below_floor(at);
   if (at >= next()) co_return std::nullopt;
-  co_return entries_[at.value - first_.value];
+  // A copy: readers stamp offsets into what they get.
+  co_return SharedBytes::copy_of(entries_[at.value - first_.value].view());
 }
 
 rt::Task<Result<Position>> MemoryLog::read_floor() {

@@ -1,6 +1,8 @@
 // MemoryLog: the commit log in memory, for tests, simulation and throw-away brokers (`memory://`).
 //
 // Thread-safe; tasks never suspend, so it needs no loop and several brokers may share one.
+//
+// Tested in conformance_test.cc.
 #pragma once
 
 #include <deque>
@@ -18,7 +20,6 @@ class MemoryLog final : public CommitLog {
   rt::Task<Result<Position>> read_floor() override;
   rt::Task<Result<void>> raise_floor(Position to) override;
   rt::Task<Result<void>> remove(Position first, Position last) override;
-  std::size_t item_bytes_max() const override { return kEntryBytesMax; }
   bool guards_floor() const override { return true; }
   std::string describe() const override { return "memory://"; }
 
@@ -28,7 +29,8 @@ class MemoryLog final : public CommitLog {
 
   std::mutex mutex_;
   Position floor_;
-  Position first_;  // of what is kept
+  /// The entries that are kept begin at this position.
+  Position first_;
   std::deque<SharedBytes> entries_;
 };
 

@@ -37,7 +37,7 @@ std::optional<Position> ObjectLog::position_of(const std::string& name) const {
   return parse_position(std::string_view(name).substr(prefix_.size()));
 }
 
-// Duty c: the drivers have mapped their store's answers to our codes; here they become outcomes.
+// The drivers have mapped their store's answers to our codes; here they become outcomes.
 rt::Task<Result<CreateOutcome>> ObjectLog::create(Position at, BytesChain entry) {
   if (entry.size() > kEntryBytesMax)
     co_return fail(ErrorCode::too_large, "entry of " + std::to_string(entry.size()) + " bytes");
@@ -82,8 +82,15 @@ SharedBytes ObjectLog::floor_body(Position floor) {
 }
 
 rt::Task<Result<Position>> ObjectLog::read_floor() {
+  const bool seen_before = floor_seen_;
   Result<SharedBytes> body = co_await store_.get(prefix_ + "floor");
-  if (!body && body.error().is(ErrorCode::not_found)) co_return Position(0);
+  if (!body && body.error().is(ErrorCode::not_found)) {
+    if (!seen_before) co_return Position(0);
+    co_return fail(ErrorCode::unavailable,
+                   describe() +
+                       "floor was there and now reads as absent; look at the proxies in front of "
+                       "the store, and at what deletes objects in it");
+  }
   if (!body) co_return with_context(std::move(body).error(), "floor of the log");
   std::string_view text = as_text(body->view());
   std::optional<Position> floor;
@@ -92,6 +99,7 @@ rt::Task<Result<Position>> ObjectLog::read_floor() {
     floor = parse_position(text.substr(kFloorWord.size(), kDigits));
   if (!floor)
     co_return fail(ErrorCode::corrupt, "object " + prefix_ + "floor of the log is not a floor");
+  floor_seen_ = true;
   co_return *floor;
 }
 
@@ -120,12 +128,14 @@ rt::Task<Result<void>> ObjectLog::write_floor(Position to) {
     if (to.value == 0) co_return Result<void>();
     put = co_await store_.put_if_absent(prefix_ + "floor", floor_body(to));
   } else {
+    floor_seen_ = true;
     Result<Position> floor = co_await read_floor();
     if (!floor) co_return std::unexpected(std::move(floor).error());
     if (*floor >= to) co_return Result<void>();
     put = co_await store_.put_if_match(prefix_ + "floor", floor_body(to), before->etag);
   }
   if (!put) co_return std::unexpected(std::move(put).error());
+  floor_seen_ = true;
   co_return Result<void>();
 }
 

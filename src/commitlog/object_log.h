@@ -5,8 +5,8 @@
 //                                 its etag unique even where etags are content hashes
 //
 // The store decides every race. It sees no chain: a late create may land below the floor (a stray),
-// and a removed position reads as absent, so duty e (grace) is the engine's. `remove` lists the
-// entries and deletes those in its range, strays included.
+// and a removed position reads as absent, so the engine must apply the grace rule. `remove` lists
+// the entries and deletes those in its range, strays included.
 //
 // Ownership: store and random outlive the log. Tasks end where the store's do; `random` is used on
 // the caller's thread, so one ObjectLog belongs to one loop.
@@ -27,10 +27,9 @@ class ObjectLog final : public CommitLog {
   rt::Task<Result<CreateOutcome>> create(Position at, BytesChain entry) override;
   rt::Task<Result<std::optional<SharedBytes>>> read(Position at) override;
   rt::Task<Result<Position>> read_floor() override;
-  /// Error unsupported if the store has no if-match.
+  /// Fails with unsupported if the store has no if-match.
   rt::Task<Result<void>> raise_floor(Position to) override;
   rt::Task<Result<void>> remove(Position first, Position last) override;
-  std::size_t item_bytes_max() const override { return kEntryBytesMax; }
   bool reads_one_by_one() const override { return true; }
   std::string describe() const override { return store_.describe() + "/" + prefix_; }
 
@@ -43,6 +42,9 @@ class ObjectLog final : public CommitLog {
   objstore::ObjectStore& store_;
   rt::Random& random_;
   std::string prefix_;
+  /// The floor object is never removed, so once it has been seen, "absent" is a fault on the way to
+  /// the store.
+  bool floor_seen_ = false;
 };
 
 }  // namespace weir::commitlog

@@ -10,7 +10,7 @@
 namespace weir::commitlog {
 namespace {
 
-TEST(ObjectLog, RemovesStraysBelowTheFloorToo) {
+TEST(ObjectLog, removes_strays_below_the_floor_too) {
   objstore::SimRunner runner(1);
   objstore::MemoryStore store;
   ObjectLog log(store, runner.node().random());
@@ -25,6 +25,21 @@ TEST(ObjectLog, RemovesStraysBelowTheFloorToo) {
   ASSERT_TRUE(run_one(runner, log.remove(Position(0), Position(4))));
   EXPECT_FALSE(run_one(runner, log.read(Position(2))).value().has_value());
   EXPECT_EQ(run_one(runner, store.list("log/0/", ""))->objects.size(), 6u);  // and the floor
+}
+
+TEST(ObjectLog, a_floor_that_was_seen_is_never_absent) {
+  objstore::SimRunner runner(1);
+  objstore::MemoryStore store;
+  ObjectLog raiser(store, runner.node().random());
+  ObjectLog reader(store, runner.node().random());
+  ASSERT_TRUE(run_one(runner, raiser.raise_floor(Position(5))));
+  ASSERT_EQ(run_one(runner, reader.read_floor()).value(), Position(5));
+  ASSERT_TRUE(run_one(runner, store.remove({"log/0/floor"})));
+  for (ObjectLog* log : {&raiser, &reader}) {
+    Result<Position> floor = run_one(runner, log->read_floor());
+    ASSERT_FALSE(floor);
+    EXPECT_EQ(floor.error().code, ErrorCode::unavailable);
+  }
 }
 
 class FaultyObjectLog : public testing::Test {
@@ -50,14 +65,14 @@ class FaultyObjectLog : public testing::Test {
   ObjectLog log_{faults_, runner_.node().random()};
 };
 
-TEST_F(FaultyObjectLog, ALostAnswerIsUnknownAndReadingResolvesIt) {
+TEST_F(FaultyObjectLog, a_lost_answer_is_unknown_and_reading_resolves_it) {
   faults_.fail_next(Fault::lost);
   EXPECT_EQ(create(0, "nonce 1").value(), CreateOutcome::unknown);
   EXPECT_EQ(read(0), "nonce 1");
   EXPECT_EQ(create(0, "nonce 1").value(), CreateOutcome::exists);
 }
 
-TEST_F(FaultyObjectLog, ALateCreateIsUnknownAndLosesAgainstWhatCameMeanwhile) {
+TEST_F(FaultyObjectLog, a_late_create_is_unknown_and_loses_against_what_came_meanwhile) {
   faults_.fail_next(Fault::late);
   EXPECT_EQ(create(0, "late").value(), CreateOutcome::unknown);
   EXPECT_EQ(read(0), "absent");
@@ -66,7 +81,7 @@ TEST_F(FaultyObjectLog, ALateCreateIsUnknownAndLosesAgainstWhatCameMeanwhile) {
   EXPECT_EQ(read(0), "early");
 }
 
-TEST_F(FaultyObjectLog, ARefusedCreateWasNotAppliedAndAFailedReadIsNoAbsence) {
+TEST_F(FaultyObjectLog, a_refused_create_was_not_applied_and_a_failed_read_is_no_absence) {
   faults_.fail_next(Fault::refused);
   auto outcome = create(0, "x");
   ASSERT_FALSE(outcome);
@@ -76,7 +91,7 @@ TEST_F(FaultyObjectLog, ARefusedCreateWasNotAppliedAndAFailedReadIsNoAbsence) {
   EXPECT_EQ(read(0), "unavailable");
 }
 
-TEST_F(FaultyObjectLog, TheFloorIsRaisedThroughLostAnswersAndNeverSinks) {
+TEST_F(FaultyObjectLog, the_floor_is_raised_through_lost_answers_and_never_sinks) {
   for (std::uint64_t at = 0; at < 40; ++at) ASSERT_TRUE(create(at, "x"));
   ObjectLog clean(memory_, runner_.node().random());
   faults_.set_law({.lost_ppm = 300'000, .late_ppm = 300'000, .late_max = 10s});
@@ -116,7 +131,7 @@ class AnsweringStore final : public objstore::ObjectStore {
   ErrorCode code_;
 };
 
-TEST(ObjectLogCodes, EachCodeOfAStoreHasItsOutcome) {
+TEST(ObjectLogCodes, each_code_of_a_store_has_its_outcome) {
   using Outcome = std::variant<CreateOutcome, ErrorCode>;
   std::map<ErrorCode, Outcome> expected = {
       {ErrorCode::already_exists, CreateOutcome::exists},

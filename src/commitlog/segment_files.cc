@@ -1,91 +1,106 @@
-// Reading entries.
-#include <algorithm>
+#include "commitlog/segment_files.h"
+
+#include <iterator>
+#include <set>
 
 #include "base/narrow.h"
-#include "commitlog/file_directory.h"
 
 namespace weir::commitlog {
-namespace {
 
-std::string place_text(const std::string& path, Position at, std::uint64_t offset) {
-  return "position " + std::to_string(at.value) + " in " + path + " at byte " +
-         std::to_string(offset);
+Position SegmentFiles::next_position() const {
+  return segments_.empty() ? Position(0) : segments_.rbegin()->second->index.next();
 }
 
-}  // namespace
-
-bool FileLogDirectory::knows(Position at) const {
+bool SegmentFiles::is_loaded(Position at) const {
   auto after = segments_.upper_bound(at);
   if (after == segments_.begin()) return false;
   const FileSegment& segment = *std::prev(after)->second;
   return segment.file && !segment.doubtful && segment.index.holds(at);
 }
 
-Result<FileLogDirectory::Run> FileLogDirectory::locate(Position at, std::size_t count,
-                                                       std::size_t bytes_max) {
-  Run run;
-  Result<bool> looked = look_for(at);
-  if (!looked) return std::unexpected(std::move(looked).error());
-  run.busy = !*looked;
-  if (run.busy || at >= next_position()) return run;
-  Result<Segment> segment = loaded_segment(at);
-  if (!segment) return std::unexpected(std::move(segment).error());
-  const SegmentIndex& index = (*segment)->index;
-  run.segment = std::move(*segment);
-  run.first = at;
-  run.salt = *index.salt;
-  run.begin = index.begin_of(at);
-  for (Position p = at; index.holds(p) && run.ends.size() < count; p = p.next()) {
-    std::uint64_t end = index.end_of(p);
-    if (!run.ends.empty() && end - run.begin > bytes_max) break;
-    run.ends.push_back(end);
-  }
-  return run;
+bool SegmentFiles::is_inside_a_file(Position at) const {
+  return at > segments_.begin()->first && !segments_.contains(at);
 }
 
-// Makes sure that we know the tail, if `at` may lie beyond what we know.
-Result<bool> FileLogDirectory::look_for(Position at) {
-  Segment last = tail();
-  if (last && at < next_position() && !last->doubtful) return true;
-  if (last && last->file && !last->index.sealed && !last->doubtful) {
-    // A create that was answered has made this file longer: appended to it, or sealed it. So an
-    // equal size proves that the entry is absent, without the lock.
-    Result<std::uint64_t> size = last->file->size();
-    if (!size) return with_context(std::move(size).error(), "file log");
-    // Unless it is no longer the one that others append to; the look under the lock decides that.
-    if (*size == last->index.end && last->file->is_named().value_or(false)) return true;
-  }
-  Result<std::optional<HeldLock>> lock = try_lock();
-  if (!lock) return std::unexpected(std::move(lock).error());
-  if (!lock->has_value()) return false;
-  WEIR_TRY(refresh());
-  return true;
+std::vector<std::string> SegmentFiles::sealed_paths_from(Position first) const {
+  std::vector<std::string> paths;
+  for (auto at = segments_.lower_bound(first); at != segments_.end(); ++at)
+    if (at->second != tail()) paths.push_back(at->second->path);
+  return paths;
 }
 
-Result<FileLogDirectory::Segment> FileLogDirectory::loaded_segment(Position at) {
+SharedSegment SegmentFiles::add(Position first) {
+  auto segment = std::make_shared<FileSegment>();
+  segment->path = directory_.path_of(segment_file_name(first));
+  segment->index.first = first;
+  segments_[first] = segment;
+  return segment;
+}
+
+Result<void> SegmentFiles::list_from(Position lowest) {
+  Result<std::vector<Position>> listed = directory_.list_segments();
+  if (!listed) return std::unexpected(std::move(listed).error());
+  for (Position first : *listed)
+    if (first >= lowest && !segments_.contains(first)) add(first);
+  return {};
+}
+
+Result<void> SegmentFiles::list_sealed() {
+  Result<std::vector<Position>> listed = directory_.list_segments();
+  if (!listed) return std::unexpected(std::move(listed).error());
+  const Position last = tail()->index.first;
+  std::set<Position> present{last};
+  for (Position first : *listed)
+    if (first < last) present.insert(first);
+  std::erase_if(segments_, [&](const auto& known) { return !present.contains(known.first); });
+  for (Position first : present)
+    if (!segments_.contains(first)) add(first);
+  return {};
+}
+
+// Files are removed from below, so it is enough to check the lowest open one.
+Result<void> SegmentFiles::close_removed() {
+  for (const auto& [first, segment] : segments_) {
+    if (!segment->file) continue;
+    if (segment == tail() || segment->file->is_named().value_or(true)) break;
+    return list_sealed();
+  }
+  return {};
+}
+
+Result<SharedSegment> SegmentFiles::load(Position at) {
+  // No lock is held, so a file may be replaced again while it is looked for.
+  constexpr int kListingsMax = 3;
+  for (int listings = 0;; ++listings) {
+    Result<SharedSegment> segment = load_known(at);
+    if (!segment || *segment) return segment;
+    if (listings == kListingsMax) return missing(at);
+    WEIR_TRY(list_sealed());
+  }
+}
+
+// Returns null if none of the files that we know holds `at`.
+Result<SharedSegment> SegmentFiles::load_known(Position at) {
   auto after = segments_.upper_bound(at);
-  if (after == segments_.begin()) return gone(at);
+  if (after == segments_.begin()) return nullptr;
   auto found = std::prev(after);
-  Segment segment = found->second;
+  SharedSegment segment = found->second;
   if (after != segments_.end() && (!segment->file || segment->doubtful)) {
     // Reads may be under way in the one that we know; they keep it.
-    if (segment->file) segment = add_segment(found->first);
-    Result<void> loaded = load_segment(*segment, after->first);
-    if (!loaded && loaded.error().is(ErrorCode::not_found)) {
-      segments_.erase(found);
-      return gone(at);
-    }
+    if (segment->file) segment = add(found->first);
+    Result<void> loaded = open_sealed(*segment, after->first);
+    if (!loaded && loaded.error().is(ErrorCode::not_found)) return nullptr;
     if (!loaded) return std::unexpected(std::move(loaded).error());
   }
-  if (segment->index.holds(at)) return segment;
-  return gone(at);
+  return segment->index.holds(at) ? segment : nullptr;
 }
 
-// A segment before the last is complete and durable (rule 4), so damage in it is corruption of what
-// lies behind, found when that is asked for.
-Result<void> FileLogDirectory::load_segment(FileSegment& segment, Position successor) {
-  unload_segments();
-  Result<std::unique_ptr<rt::File>> file = files_.open(segment.path, rt::OpenMode::read);
+// A segment before the last is complete and durable, so damage in it is corruption. Only reads of
+// the damaged entries fail.
+Result<void> SegmentFiles::open_sealed(FileSegment& segment, Position successor) {
+  close_excess();
+  Result<std::unique_ptr<rt::File>> file =
+      directory_.files().open(segment.path, rt::OpenMode::read);
   if (!file) return std::unexpected(std::move(file).error());
   Result<std::uint64_t> size = (*file)->size();
   if (!size) return with_context(std::move(size).error(), "file log");
@@ -96,34 +111,37 @@ Result<void> FileLogDirectory::load_segment(FileSegment& segment, Position succe
   segment.durable_end = segment.own_begin = segment.index.end;
   segment.name_durable = true;
   segment.doubtful = false;
-  if (*stop == ScanStop::damage || !segment.index.sealed || segment.index.next() != successor)
+  if (segment.index.damage_end > 0)
+    logger_.error("file log: a segment is damaged",
+                  {{"file", segment.path}, {"before", segment.index.damage_end}});
+  if (*stop == ScanStop::damage || !segment.index.sealed || segment.index.next() < successor)
     logger_.error("file log: a segment is damaged", {{"file", segment.path},
                                                      {"position", segment.index.next().value},
                                                      {"at", segment.index.end}});
   return {};
 }
 
-// Makes room for one more, from below: replay goes upwards. Readers that still hold a segment may
-// finish with it.
-void FileLogDirectory::unload_segments() {
+// Makes room for one more open file. The lowest are closed first, because a replay goes upwards.
+// Readers that still hold a segment may finish with it.
+void SegmentFiles::close_excess() {
   std::size_t loaded = 0;
   for (const auto& [first, segment] : segments_) loaded += segment->file ? 1 : 0;
   for (auto& [first, segment] : segments_) {
     if (loaded < kFileOpenSegmentsMax || segment == tail()) return;
     if (!segment->file) continue;
-    add_segment(first);
+    add(first);
     --loaded;
   }
 }
 
-std::unexpected<Error> FileLogDirectory::gone(Position at) {
-  Result<Position> floor = read_floor();
+std::unexpected<Error> SegmentFiles::missing(Position at) {
+  Result<Position> floor = floor_.read();
   if (!floor) return std::unexpected(std::move(floor).error());
   if (at < *floor)
     return fail(ErrorCode::precondition, "position " + std::to_string(at.value) +
                                              " is below the floor " + std::to_string(floor->value));
   auto after = segments_.upper_bound(at);
-  std::string where = options_.directory;
+  std::string where = directory_.path();
   std::uint64_t offset = 0;
   if (after != segments_.begin()) {
     where = std::prev(after)->second->path;
@@ -133,29 +151,35 @@ std::unexpected<Error> FileLogDirectory::gone(Position at) {
               "file log: the entry at " + place_text(where, at, offset) + " is damaged or missing");
 }
 
-Result<void> FileLogDirectory::read_run(const Run& run, std::vector<SharedBytes>& entries) {
-  Buffer buffer = Buffer::make(narrow<std::size_t>(run.ends.back() - run.begin));
-  Result<std::size_t> got = run.segment->file->read_at(run.begin, buffer.data());
-  if (!got) return with_context(std::move(got).error(), "file log " + run.segment->path);
-  SharedBytes all(buffer);
-  std::vector<SharedBytes> found;
-  std::uint64_t begin = run.begin;
-  Position at = run.first;
-  for (std::uint64_t end : run.ends) {
-    std::size_t offset = narrow<std::size_t>(begin - run.begin);
-    std::size_t bytes = narrow<std::size_t>(end - begin);
-    ParsedFrame parsed;
-    if (offset + bytes <= *got) parsed = parse_frame(all.view().subspan(offset, bytes));
-    if (parsed.state != FrameState::whole || parsed.header.frame_bytes() != bytes ||
-        parsed.header.position != at || parsed.header.salt != run.salt)
-      return fail(ErrorCode::corrupt, "file log: the entry at " +
-                                          place_text(run.segment->path, at, begin) +
-                                          " does not match its checksum");
-    found.push_back(all.slice(offset + kFrameHeaderBytes, bytes - kFrameHeaderBytes));
-    begin = end;
-    at = at.next();
+// Files are removed upwards, so that a crash leaves the upper part of the log.
+Result<void> SegmentFiles::remove(Position first, Position last) {
+  // Whoever made the floor, or the file that takes over, may have died before its name was durable.
+  WEIR_TRY(directory_.sync_names());
+  for (auto at = segments_.begin(); std::next(at) != segments_.end();) {
+    Position end = std::next(at)->first;
+    if (end > last.next()) break;
+    if (end <= first) {
+      ++at;
+      continue;
+    }
+    Result<void> removed = directory_.files().remove(at->second->path);
+    if (!removed && !removed.error().is(ErrorCode::not_found))
+      return with_context(std::move(removed).error(), "file log");
+    at = segments_.erase(at);
   }
-  entries.insert(entries.end(), found.begin(), found.end());
+  return {};
+}
+
+Result<void> SegmentFiles::copy_from(FileSegment& segment, Position at) {
+  const std::uint64_t begin = segment.index.begin_of(at);
+  Buffer frames = Buffer::make(narrow<std::size_t>(segment.index.end - begin));
+  Result<std::size_t> got = segment.file->read_at(begin, frames.data());
+  if (!got) return with_context(std::move(got).error(), "file log " + segment.path);
+  if (whole_frames(frames.data().first(*got), *segment.index.salt).size() != frames.size())
+    return fail(ErrorCode::corrupt, "file log: " + segment.path + " is damaged above the floor");
+  WEIR_TRY(directory_.publish({.name = segment_file_name(at), .temporary = "segment.new"},
+                              frames.data()));
+  add(at);
   return {};
 }
 

@@ -19,7 +19,7 @@ struct Settings {
   std::int64_t max_lag_ms = INT64_MAX;
   double dirty_ratio_min = 0.5;
   std::int64_t delete_retention_ms = 86'400'000;
-  /// For the ratio; not for the max lag.
+  /// The dirty ratio counts only from this many dirty bytes on; the max lag applies regardless.
   std::uint64_t dirty_bytes_min = limits::dirty_bytes_min;
 };
 
@@ -31,18 +31,18 @@ struct SpanFacts {
   std::int64_t timestamp_ms = -1;
 };
 
-/// Collects the spans of one partition, in offset order, and judges.
+/// Collects the spans of one partition, in offset order, and decides whether compaction is due.
 class Due {
  public:
   struct Log {
     Offset start;
-    /// Everything below is clean.
+    /// Everything below this offset is clean.
     Offset compacted_to;
     Offset last_stable;
   };
   Due(const Log& log, const Settings& settings, WallMillis now);
 
-  /// False: the rest does not matter.
+  /// Adds the next span. Returns false if later spans do not matter.
   bool add(const SpanFacts& span);
 
   enum class Reason : std::uint8_t { not_due, ratio, lag };

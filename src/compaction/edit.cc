@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <cstring>
+#include <memory>
 
 #include "base/narrow.h"
 #include "codec/crc32c.h"
 #include "record/builder.h"
+#include "record/varint.h"
 
 namespace weir::compaction {
 
@@ -17,7 +19,7 @@ void set_checksum(MutableBytes batch) {
   store_be<std::uint32_t>(batch, at::crc, codec::crc32c(Bytes(batch).subspan(at::attributes)));
 }
 
-/// Header of `batch` before these records.
+/// Puts the header of `batch` in front of these records.
 Buffer with_records(const record::BatchView& batch, Bytes records, std::int32_t count) {
   Buffer out = Buffer::make(record::batch_header_bytes + records.size());
   MutableBytes bytes = out.data();
@@ -30,68 +32,83 @@ Buffer with_records(const record::BatchView& batch, Bytes records, std::int32_t 
   return out;
 }
 
-std::vector<record::NewHeader> headers_of(const record::RecordView& record) {
-  std::vector<record::NewHeader> headers;
-  record::HeadersView view = record.headers;
-  while (auto header = view.next()) headers.push_back({header->key, header->value});
-  return headers;
+/// `batch` with `records`, which are those of `kept`, under its codec. The checksum is still to
+/// set.
+Result<Buffer> repacked(const record::BatchView& batch, const KeptRecords& kept, Bytes records) {
+  ENSURE(kept.count > 0);
+  auto codec = batch.codec();
+  if (!codec) return std::unexpected(to_error(record::BatchError::unknown_codec));
+  Result<Buffer> compressed;
+  if (*codec != codec::Codec::none) {
+    compressed = codec::compress(*codec, records);
+    if (!compressed) return compressed;
+    records = compressed->data();
+  }
+  if (record::batch_header_bytes + records.size() > record::limits::batch_bytes_max)
+    return std::unexpected(to_error(record::BatchError::batch_too_large));
+  Buffer out = with_records(batch, records, kept.count);
+  store_be<std::int64_t>(out.data(), at::max_timestamp, kept.max_timestamp.value);
+  return out;
+}
+
+/// Copies the next record, which a reader has parsed before, adding `shift` to its timestamp delta.
+/// The sum wraps around, as it does in readers.
+void append_shifted(record::Cursor& records, std::uint64_t shift, std::vector<std::byte>& out) {
+  std::int32_t size = 0;
+  Bytes body;
+  ENSURE(records.read_varint(size));
+  ENSURE(records.take(narrow<std::size_t>(size), body));
+  record::Cursor behind_attributes(body.subspan(1));
+  std::int64_t delta = 0;
+  ENSURE(behind_attributes.read_varlong(delta));
+  delta = static_cast<std::int64_t>(static_cast<std::uint64_t>(delta) + shift);
+  const Bytes rest = body.last(behind_attributes.remaining());
+  record::append_varint(out, narrow<std::int64_t>(1 + record::varint_size(delta) + rest.size()));
+  out.push_back(body.front());
+  record::append_varint(out, delta);
+  out.insert(out.end(), rest.begin(), rest.end());
 }
 
 }  // namespace
 
-Result<Buffer> keep_records(const record::BatchView& batch,
-                            const std::vector<record::RecordView>& kept) {
-  ENSURE(!kept.empty());
-  auto codec = batch.codec();
-  if (!codec) return std::unexpected(to_error(record::BatchError::unknown_codec));
-  std::size_t size = 0;
-  WallMillis max_timestamp{record::no_timestamp};
-  for (const record::RecordView& record : kept) {
-    size += record.encoded.size();
-    max_timestamp = std::max(max_timestamp, record.timestamp);
-  }
-  Buffer records = Buffer::make(size);
-  std::size_t written = 0;
-  for (const record::RecordView& record : kept) {
-    std::memcpy(records.data().subspan(written).data(), record.encoded.data(),
-                record.encoded.size());
-    written += record.encoded.size();
-  }
-  if (*codec != codec::Codec::none) {
-    auto compressed = codec::compress(*codec, records.data());
-    if (!compressed) return compressed;
-    records = std::move(*compressed);
-  }
-  Buffer out = with_records(batch, records.data(), narrow<std::int32_t>(kept.size()));
-  store_be<std::int64_t>(out.data(), at::max_timestamp, max_timestamp.value);
-  set_checksum(out.data());
+void KeptRecords::add(const record::RecordView& record) {
+  if (!runs.empty() && std::to_address(runs.back().end()) == record.encoded.data())
+    runs.back() = Bytes(runs.back().data(), runs.back().size() + record.encoded.size());
+  else
+    runs.push_back(record.encoded);
+  bytes += record.encoded.size();
+  ++count;
+  max_timestamp = std::max(max_timestamp, record.timestamp);
+}
+
+Result<Buffer> keep_records(const record::BatchView& batch, const KeptRecords& kept) {
+  std::vector<std::byte> records;
+  records.reserve(kept.bytes);
+  for (const Bytes run : kept.runs) records.insert(records.end(), run.begin(), run.end());
+  Result<Buffer> out = repacked(batch, kept, records);
+  if (out) set_checksum(out->data());
   return out;
 }
 
-Result<Buffer> keep_records_until(const record::BatchView& batch,
-                                  const std::vector<record::RecordView>& kept, WallMillis horizon) {
-  auto codec = batch.codec();
-  if (!codec) return std::unexpected(to_error(record::BatchError::unknown_codec));
-  record::BatchBuilder builder({.base_offset = batch.base_offset(),
-                                .leader_epoch = batch.leader_epoch(),
-                                .codec = *codec,
-                                .timestamp_type = batch.timestamp_type(),
-                                .log_append_time = batch.max_timestamp(),
-                                .producer_id = batch.producer_id(),
-                                .producer_epoch = batch.producer_epoch(),
-                                .base_sequence = batch.base_sequence(),
-                                .transactional = batch.transactional(),
-                                .control = batch.control(),
-                                .delete_horizon = horizon,
-                                .last_offset_delta_min = batch.last_offset_delta()});
-  for (const record::RecordView& record : kept) {
-    std::vector<record::NewHeader> headers = headers_of(record);
-    builder.append_at(record.offset, {.timestamp = record.timestamp,
-                                      .key = record.key,
-                                      .value = record.value,
-                                      .headers = headers});
-  }
-  return std::move(builder).finish();
+Result<Buffer> keep_records_until(const record::BatchView& batch, const KeptRecords& kept,
+                                  WallMillis horizon) {
+  // The horizon takes the place of the base timestamp.
+  const std::uint64_t shift = static_cast<std::uint64_t>(batch.base_timestamp().value) -
+                              static_cast<std::uint64_t>(horizon.value);
+  constexpr std::size_t kRecordGrowthBytesMax = 10;
+  std::vector<std::byte> records;
+  records.reserve(kept.bytes + kRecordGrowthBytesMax * narrow<std::size_t>(kept.count));
+  for (const Bytes run : kept.runs)
+    for (record::Cursor cursor(run); cursor.remaining() > 0;)
+      append_shifted(cursor, shift, records);
+  Result<Buffer> out = repacked(batch, kept, records);
+  if (!out) return out;
+  store_be<std::uint16_t>(
+      out->data(), at::attributes,
+      narrow<std::uint16_t>(batch.attributes() | record::attribute::delete_horizon));
+  store_be<std::int64_t>(out->data(), at::base_timestamp, horizon.value);
+  set_checksum(out->data());
+  return out;
 }
 
 Buffer empty_batch(const record::BatchView& batch) {

@@ -10,7 +10,7 @@ namespace weir::compaction {
 
 namespace {
 
-/// Slots for so many keys.
+/// The number of slots that this many keys need.
 std::size_t slots_for(std::uint64_t keys) { return keys * 100 / limits::key_map_load_percent + 1; }
 
 std::size_t keys_for(std::size_t slots) {

@@ -32,10 +32,11 @@ class KeyMap {
   /// At least one key fits, whatever the budget.
   explicit KeyMap(std::size_t bytes_max);
 
-  /// Empties it. At most `keys` different keys will be put, so that small partitions clear little.
+  /// Empties the map. At most `keys` different keys will be put, so that small partitions clear
+  /// little.
   void reset(Offset base, std::uint64_t keys);
-  /// Offsets of one key rise, and lie in [base, base + limits::mapped_offsets_max). False: the key
-  /// is new and there is no room.
+  /// Offsets of one key rise, and lie in [base, base + limits::mapped_offsets_max). Returns false
+  /// if the key is new and there is no room.
   bool put(const KeyHash& key, Offset offset);
   std::optional<Offset> find(const KeyHash& key) const;
 
@@ -46,7 +47,7 @@ class KeyMap {
  private:
   struct Slot {
     KeyHash key;
-    /// Offset - base + 1; 0: empty.
+    /// The offset minus the base, plus 1; 0 marks an empty slot.
     std::uint32_t delta = 0;
   };
   static_assert(sizeof(Slot) == 20);
@@ -55,7 +56,7 @@ class KeyMap {
 
   std::size_t slots_max_;
   std::vector<Slot> slots_;
-  /// The first of `slots_`, those that are in use since `reset`.
+  /// How many of the first `slots_` are in use since `reset`.
   std::size_t used_slots_ = 0;
   std::size_t keys_max_ = 0;
   std::size_t size_ = 0;

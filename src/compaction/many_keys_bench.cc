@@ -25,7 +25,7 @@ struct Log {
   std::int64_t key_at(std::int64_t offset) const {
     return offset < keys ? offset : (offset - keys) * 5;
   }
-  /// Of the records from `first` on, those that are not dropped; empty if none is left.
+  /// Makes a batch of the records from `first` on that are not dropped; empty if none is left.
   Buffer batch(std::int64_t first, const std::vector<bool>& dropped) const {
     std::int64_t end = std::min(first + kRecordsPerBatch, records());
     record::BatchBuilder builder(
@@ -45,7 +45,7 @@ struct Log {
   }
 };
 
-/// One run. Offset up to which all is clean afterwards.
+/// Compacts once and returns the offset up to which the log is clean.
 Offset run_once(const Log& log, KeyMap& map, Offset from, std::vector<bool>& dropped) {
   Pass pass({.dirty_begin = from, .dirty_end = Offset(log.records()), .now = WallMillis(2)}, map,
             {}, {});

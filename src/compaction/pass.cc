@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <string>
 
-#include "compaction/edit.h"
-
 namespace weir::compaction {
 
 namespace {
@@ -17,18 +15,24 @@ std::unexpected<Error> at_batch(record::BatchError error, const record::BatchVie
   return at_batch(record::to_error(error), batch);
 }
 
-/// As it was produced, not damaged since.
+/// Whether the producer wrote the batch this way, rather than it being damaged since.
 bool was_written_so(record::BatchError error, const record::BatchView& batch) {
   using record::BatchError;
-  const bool unreadable = error == BatchError::malformed_record ||
-                          error == BatchError::bad_offset_delta || error == BatchError::undecodable;
+  const bool unreadable =
+      error == BatchError::malformed_record || error == BatchError::bad_offset_delta ||
+      error == BatchError::undecodable || error == BatchError::records_too_large;
   return unreadable && batch.checksum_ok();
 }
 
-/// now + retention, or the end of time.
-WallMillis horizon_of(WallMillis now, std::int64_t retention_ms) {
+/// When tombstones that are kept now may go, or the end of time. Clocks may be behind, so it counts
+/// from the records' own time if that is later, unless that is no time in milliseconds at all.
+WallMillis horizon_of(const PassOptions& options, WallMillis written) {
+  constexpr std::int64_t kCenturyMs = 100 * 8'760h / 1ms;
+  const WallMillis now = std::max(options.now, options.now_latest);
+  const WallMillis from = written > now && written.value - now.value < kCenturyMs ? written : now;
   std::int64_t sum = 0;
-  return WallMillis(__builtin_add_overflow(now.value, retention_ms, &sum) ? INT64_MAX : sum);
+  return WallMillis(
+      __builtin_add_overflow(from.value, options.delete_retention_ms, &sum) ? INT64_MAX : sum);
 }
 
 }  // namespace
@@ -63,7 +67,7 @@ Result<bool> Pass::index(const record::BatchView& batch) {
   }
 }
 
-Pass::Verdict Pass::judge(const record::BatchView& batch) {
+Pass::Verdict Pass::verdict_on(const record::BatchView& batch) {
   Verdict verdict;
   verdict.past_horizon = batch.has_delete_horizon() && batch.base_timestamp() <= options_.now;
   if (batch.control()) {
@@ -85,18 +89,23 @@ bool Pass::keeps(const record::RecordView& record, const record::BatchView& batc
   }
   std::optional<Offset> last = map_.find(hash_(*record.key));
   if (last && *last > record.offset) return false;
-  if (record.value || !verdict.past_horizon) return true;
+  if (record.value || !verdict.past_horizon || behind_unknown_keys_) return true;
   ++stats_.tombstones_dropped;
   return false;
 }
 
 Result<Pass::Filtered> Pass::filter(const record::BatchView& batch) {
   stats_.bytes_read += batch.size();
-  Verdict verdict = judge(batch);
-  kept_.clear();
+  Verdict verdict = verdict_on(batch);
   auto reader = record::RecordReader::open(batch, options_.records_bytes_max);
-  if (!reader && was_written_so(reader.error(), batch)) return conclude_unreadable(batch, verdict);
+  if (!reader && was_written_so(reader.error(), batch)) {
+    behind_unknown_keys_ |= reader.error() == record::BatchError::records_too_large &&
+                            !verdict.discard && batch.last_offset() >= options_.start;
+    return conclude_unreadable(batch, verdict);
+  }
   if (!reader) return at_batch(reader.error(), batch);
+  KeptRecords kept;
+  WallMillis horizon = horizon_of(options_, options_.now);
   bool tombstones = false;
   for (;;) {
     auto record = reader->next();
@@ -106,13 +115,14 @@ Result<Pass::Filtered> Pass::filter(const record::BatchView& batch) {
     if (!*record) break;
     ++stats_.records_read;
     if (!keeps(**record, batch, verdict)) continue;
-    kept_.push_back(**record);
+    kept.add(**record);
+    horizon = std::max(horizon, horizon_of(options_, (*record)->timestamp));
     if (!(*record)->value) tombstones = true;
   }
-  stats_.records_kept += kept_.size();
+  stats_.records_kept += static_cast<std::uint64_t>(kept.count);
   bool needs_horizon =
       !batch.has_delete_horizon() && (verdict.idle_marker || (tombstones && !batch.control()));
-  auto filtered = conclude(batch, kept_, needs_horizon);
+  auto filtered = conclude(batch, kept, needs_horizon ? std::optional(horizon) : std::nullopt);
   if (!filtered) return at_batch(filtered.error(), batch);
   if (filtered->kind == Filtered::Kind::original) stats_.bytes_kept += batch.size();
   if (filtered->kind == Filtered::Kind::rewritten) stats_.bytes_kept += filtered->batch.size();
@@ -121,17 +131,16 @@ Result<Pass::Filtered> Pass::filter(const record::BatchView& batch) {
 
 Result<Pass::Filtered> Pass::conclude_unreadable(const record::BatchView& batch,
                                                  const Verdict& verdict) {
-  if (verdict.discard) return conclude(batch, {}, false);
+  if (verdict.discard) return conclude(batch, {}, std::nullopt);
   ++stats_.unreadable_kept;
   stats_.bytes_kept += batch.size();
   return Filtered{};
 }
 
-Result<Pass::Filtered> Pass::conclude(const record::BatchView& batch,
-                                      const std::vector<record::RecordView>& kept,
-                                      bool needs_horizon) {
+Result<Pass::Filtered> Pass::conclude(const record::BatchView& batch, const KeptRecords& kept,
+                                      std::optional<WallMillis> horizon) {
   Filtered out;
-  if (kept.empty()) {
+  if (kept.count == 0) {
     if (!is_last_of_producer(batch)) {
       out.kind = Filtered::Kind::dropped;
     } else if (batch.record_count() > 0) {
@@ -140,13 +149,9 @@ Result<Pass::Filtered> Pass::conclude(const record::BatchView& batch,
     }
     return out;
   }
-  bool all = kept.size() == static_cast<std::size_t>(batch.record_count());
-  if (all && !needs_horizon) return out;
+  if (kept.count == batch.record_count() && !horizon) return out;
   auto batch_bytes =
-      needs_horizon ? keep_records_until(batch, kept,
-                                         horizon_of(std::max(options_.now, options_.now_latest),
-                                                    options_.delete_retention_ms))
-                    : keep_records(batch, kept);
+      horizon ? keep_records_until(batch, kept, *horizon) : keep_records(batch, kept);
   if (!batch_bytes) return std::unexpected(batch_bytes.error());
   out.kind = Filtered::Kind::rewritten;
   out.batch = std::move(*batch_bytes);

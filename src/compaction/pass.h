@@ -11,6 +11,8 @@
 // Data of aborted transactions goes, their markers follow (transactions.h).
 // A batch with a good checksum whose records do not parse stays as it is: a broken client wrote it
 // (records are not decoded on arrival where no topic demands it), and only it knows what is inside.
+// So does one that is too large to decompress. Consumers can read that one, so tombstones behind it
+// stay as well: they may be those of its keys.
 //
 // Pure; the batches hold final offsets. Memory: the key map, and one batch decompressed.
 #pragma once
@@ -21,6 +23,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "compaction/edit.h"
 #include "compaction/key_map.h"
 #include "compaction/transactions.h"
 #include "record/batch_view.h"
@@ -33,19 +36,19 @@ namespace weir::compaction {
 struct ProducerEnd {
   ProducerId producer;
   ProducerEpoch epoch;
-  /// Nothing: only a marker.
+  /// The offset of its last record; unset if it wrote only a marker.
   std::optional<Offset> last;
 };
 
 struct PassOptions {
-  /// Records below are gone already.
+  /// Records below this offset are gone already.
   Offset start;
   Offset dirty_begin;
-  /// At most the last stable offset.
+  /// The end of the dirty range; at most the last stable offset.
   Offset dirty_end;
-  /// It is at least this late: what has passed, has passed.
+  /// A lower bound of the present time, which decides whether a horizon has passed.
   WallMillis now;
-  /// It is at most this late, if that is more: delete horizons count from here.
+  /// An upper bound of the present time. New delete horizons count from it, if it is after `now`.
   WallMillis now_latest;
   std::int64_t delete_retention_ms = 0;
   std::size_t records_bytes_max = record::limits::records_bytes_max;
@@ -56,7 +59,7 @@ struct PassStats {
   std::uint64_t records_kept = 0;
   std::uint64_t unkeyed_dropped = 0;
   std::uint64_t tombstones_dropped = 0;
-  /// Batches that do not parse, kept as they are.
+  /// Batches that do not parse or are too large, kept as they are.
   std::uint64_t unreadable_kept = 0;
   std::uint64_t bytes_read = 0;
   std::uint64_t bytes_kept = 0;
@@ -68,7 +71,8 @@ class Pass {
   Pass(const PassOptions& options, KeyMap& map, std::vector<AbortedTransaction> aborted,
        const std::vector<ProducerEnd>& producers);
 
-  /// False: no further batch is wanted. Errors: corrupt, too_large, with the offset.
+  /// Maps the keys of a batch. Returns false if no further batch is wanted. Errors: corrupt,
+  /// too_large, with the offset.
   Result<bool> index(const record::BatchView& batch);
   /// The dirty range ends here, or earlier if the keys did not fit. Valid once `index` has seen
   /// all.
@@ -79,30 +83,30 @@ class Pass {
   struct Filtered {
     enum class Kind : std::uint8_t { original, rewritten, dropped };
     Kind kind = Kind::original;
-    /// Of a rewritten one.
+    /// The new bytes, if the batch was rewritten.
     Buffer batch;
   };
-  /// Errors: corrupt, too_large, with the offset.
+  /// Decides what stays of a batch. Errors: corrupt, too_large, with the offset.
   Result<Filtered> filter(const record::BatchView& batch);
 
   const PassStats& stats() const { return stats_; }
 
  private:
   struct Verdict {
-    /// All records may go, without a look at them.
+    /// All records may be dropped without being read.
     bool discard = false;
     /// The batch is a marker that nothing needs any more.
     bool idle_marker = false;
-    /// Its delete horizon has passed.
+    /// The batch's delete horizon has passed.
     bool past_horizon = false;
   };
-  Verdict judge(const record::BatchView& batch);
+  Verdict verdict_on(const record::BatchView& batch);
   bool keeps(const record::RecordView& record, const record::BatchView& batch,
              const Verdict& verdict);
   Result<Filtered> conclude_unreadable(const record::BatchView& batch, const Verdict& verdict);
   bool is_last_of_producer(const record::BatchView& batch) const;
-  Result<Filtered> conclude(const record::BatchView& batch,
-                            const std::vector<record::RecordView>& kept, bool needs_horizon);
+  Result<Filtered> conclude(const record::BatchView& batch, const KeptRecords& kept,
+                            std::optional<WallMillis> horizon);
 
   PassOptions options_;
   KeyMap& map_;
@@ -111,8 +115,7 @@ class Pass {
   Transactions indexed_;
   Transactions filtered_;
   std::optional<Offset> full_at_;
-  /// Scratch of `filter`.
-  std::vector<record::RecordView> kept_;
+  bool behind_unknown_keys_ = false;
   PassStats stats_;
 };
 

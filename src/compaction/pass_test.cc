@@ -270,6 +270,29 @@ TEST_F(PassTest, a_batch_that_was_written_so_that_it_does_not_parse_stays) {
   EXPECT_EQ(TestPartition::view(log_.batches()[0]).record_count(), 1);
 }
 
+TEST_F(PassTest, a_batch_too_large_to_decompress_stays_and_so_do_tombstones_behind_it) {
+  log_.add({{"a", "1"}});
+  log_.add({{"b", std::string(2'000, 'x')}}, {.codec = codec::Codec::gzip});
+  log_.add({{"a", "2"}, {"b", std::nullopt}});
+  for (std::int64_t now : {10'000, 20'000}) {
+    PassOptions options = log_.all(now);
+    options.records_bytes_max = 1'000;
+    log_.compact(map_, options);
+    EXPECT_EQ(log_.stats().unreadable_kept, 1u);
+    EXPECT_EQ(log_.text(), "b=" + std::string(2'000, 'x') + "@1 a=2@2 b=-@3");
+  }
+}
+
+TEST_F(PassTest, a_clock_that_was_behind_does_not_shorten_the_life_of_a_tombstone) {
+  log_.add({{"a", std::nullopt}});
+  const std::int64_t written = log_.items().front().timestamp;
+  log_.compact(map_, log_.all(written - 900));
+  log_.compact(map_, log_.all(written + 499));
+  EXPECT_EQ(log_.text(), "a=-@0");
+  log_.compact(map_, log_.all(written + 500));
+  EXPECT_EQ(log_.text(), "");
+}
+
 TEST_F(PassTest, damage_is_an_error_that_names_the_offset) {
   log_.add({{"a", "1"}});
   log_.add({{"b", "1"}}, {.codec = codec::Codec::zstd});

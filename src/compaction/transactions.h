@@ -5,6 +5,8 @@
 // transaction is there, for consumers would otherwise take an aborted batch for a committed one;
 // after that it goes like a tombstone (KIP-98, KIP-534). Only decided transactions are walked: the
 // caller stops at the last stable offset.
+//
+// Tests: pass_test.cc.
 #pragma once
 
 #include <map>
@@ -19,7 +21,7 @@ namespace weir::compaction {
 struct AbortedTransaction {
   ProducerId producer;
   Offset first;
-  /// Of its marker.
+  /// The offset of the transaction's marker.
   Offset last;
 
   friend bool operator==(const AbortedTransaction&, const AbortedTransaction&) = default;
@@ -29,13 +31,14 @@ class Transactions {
  public:
   explicit Transactions(const std::vector<AbortedTransaction>& aborted);
 
-  /// For each data batch. True: it belongs to an aborted transaction.
+  /// Called for each data batch. Returns true if it belongs to an aborted transaction.
   bool on_data(const record::BatchView& batch);
-  /// For each control batch. True: nothing of its transaction is left, so it may go.
+  /// Called for each control batch. Returns true if nothing of its transaction is left, so that it
+  /// may go.
   bool on_control(const record::BatchView& batch);
 
  private:
-  /// By producer, rising.
+  /// The aborted transactions of each producer, in offset order.
   std::map<ProducerId, std::vector<AbortedTransaction>> aborted_;
   /// Producers whose transaction, not yet ended by a marker, has a batch that was walked over.
   std::set<ProducerId> with_data_;

@@ -16,7 +16,7 @@ std::string decoded(std::string_view text, Base64 alphabet = Base64::standard) {
 }
 
 // RFC 4648, section 10.
-TEST(Base64, MatchesThePublishedVectors) {
+TEST(Base64, matches_the_published_vectors) {
   std::array<std::pair<std::string_view, std::string_view>, 7> vectors = {{{"", ""},
                                                                            {"f", "Zg=="},
                                                                            {"fo", "Zm8="},
@@ -30,7 +30,7 @@ TEST(Base64, MatchesThePublishedVectors) {
   }
 }
 
-TEST(Base64, HasTwoAlphabets) {
+TEST(Base64, has_two_alphabets) {
   Bytes bytes = as_bytes("\xfb\xff\xfe?");
   EXPECT_EQ(base64_encode(bytes), "+//+Pw==");
   EXPECT_EQ(base64_encode(bytes, Base64::url_safe), "-__-Pw");
@@ -40,7 +40,7 @@ TEST(Base64, HasTwoAlphabets) {
   EXPECT_EQ(decoded("+//+Pw", Base64::url_safe), "refused");
 }
 
-TEST(Base64, IsStrict) {
+TEST(Base64, is_strict) {
   for (std::string_view text : {"Zg", "Zg=", "Zg===", "Z===", "====", "=", "Zm9v=", "Zg==Zg==",
                                 "Zm 9", "Zm9v\n", "Zh==", "Zm9=", "Z\xc3\xa9==", "Zm9v===="})
     EXPECT_EQ(decoded(text), "refused") << text;
@@ -48,12 +48,12 @@ TEST(Base64, IsStrict) {
     EXPECT_EQ(decoded(text, Base64::url_safe), "refused") << text;
 }
 
-TEST(Base64, RefusesOverlongText) {
+TEST(Base64, refuses_overlong_text) {
   std::string text(limits::base64_text_bytes_max + 4, 'A');
   EXPECT_TRUE(base64_decode(text).error().is(ErrorCode::too_large));
 }
 
-TEST(Base64, RoundTripsRandomBytes) {
+TEST(Base64, round_trips_random_bytes) {
   const unsigned seed = std::random_device{}();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   std::mt19937 random(seed);

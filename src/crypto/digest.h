@@ -19,10 +19,11 @@ using Sha1 = std::array<std::byte, 20>;
 using Sha256 = std::array<std::byte, 32>;
 using Sha512 = std::array<std::byte, 64>;
 
-/// Broken for signatures; only for names that others have fixed (the file of an SSO session).
+/// SHA-1 is broken for signatures; only for names that others have fixed (the file of an SSO
+/// session).
 Sha1 sha1(Bytes bytes);
 Sha256 sha256(Bytes bytes);
-/// Of the pieces in order, as if they were one string.
+/// Hashes the pieces in order, as if they were one string.
 Sha256 sha256(std::span<const Bytes> pieces);
 Sha512 sha512(Bytes bytes);
 
@@ -53,8 +54,8 @@ struct Pbkdf2Input {
   Bytes salt;
   std::uint32_t iterations = 0;
 };
-/// Errors: invalid_argument for no iterations; too_large. As long as the digest; thousands of
-/// rounds take milliseconds, so this belongs on a worker thread.
+/// Derives a key as long as the digest. Thousands of rounds take milliseconds, so call it on a
+/// worker thread. Errors: invalid_argument for no iterations; too_large.
 Result<Sha256> pbkdf2_sha256(const Pbkdf2Input& input);
 Result<Sha512> pbkdf2_sha512(const Pbkdf2Input& input);
 

@@ -44,7 +44,7 @@ JcEsbQIeONlJQ+JftWxI9WK89HjBKeae/GBTGHohcjIuLDtX/EdDL4jR4wCdlGZu
 SQIDAQAB
 -----END PUBLIC KEY-----
 )";
-/// Of "weir", made with `openssl dgst -sha256 -sign`.
+/// The signature of "weir", made with `openssl dgst -sha256 -sign`.
 inline constexpr std::string_view kTestSignature =
     "88a3649adce8ce848ad611b7fb5fe5702147958a9520b216ffdada2f6dd0eae4d6087894f90ec0d3"
     "e1bc76c234f83b7a0fac2451d0e7e6924740339b79e60a11c1c07e2639fd501c327f314313639ac4"

@@ -16,7 +16,7 @@ using Key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 using Context = std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)>;
 using Memory = std::unique_ptr<BIO, decltype(&BIO_free)>;
 
-/// In place of OpenSSL's own, which would ask on the terminal.
+/// Replaces OpenSSL's callback, which would ask for a passphrase on the terminal.
 int no_passphrase(char*, int, int, void*) { return 0; }
 
 using Reader = EVP_PKEY* (*)(BIO*, EVP_PKEY**, pem_password_cb*, void*);

@@ -7,13 +7,13 @@
 namespace weir::crypto {
 namespace {
 
-TEST(Rsa, SignsAsOpensslDoes) {
+TEST(Rsa, signs_as_openssl_does) {
   auto signature = rsa_sha256_signature(Secret(std::string(kTestPrivateKey)), as_bytes("weir"));
   ASSERT_TRUE(signature) << describe(signature.error());
   EXPECT_EQ(to_hex(as_bytes(*signature)), kTestSignature);
 }
 
-TEST(Rsa, VerifiesAndNoticesAChange) {
+TEST(Rsa, verifies_and_notices_a_change) {
   auto signature = rsa_sha256_signature(Secret(std::string(kTestPrivateKey)), as_bytes("weir"));
   ASSERT_TRUE(signature);
   std::string pub(kTestPublicKey);
@@ -22,7 +22,7 @@ TEST(Rsa, VerifiesAndNoticesAChange) {
   EXPECT_FALSE(verify_rsa_sha256({pub, as_bytes("weir"), as_bytes("short")}).value());
 }
 
-TEST(Rsa, ABadKeyIsRefusedWithoutBeingShown) {
+TEST(Rsa, a_bad_key_is_refused_without_being_shown) {
   for (const char* key : {"", "hunter2", "-----BEGIN PRIVATE KEY-----\nhunter2\n"}) {
     auto signature = rsa_sha256_signature(Secret(key), as_bytes("weir"));
     ASSERT_FALSE(signature);

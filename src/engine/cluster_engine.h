@@ -1,166 +1,141 @@
-// ClusterEngine: the engine over a commit log and an object store. Wires the parts of this
-// directory and implements `Engine`; what each part does is in its own file.
+// ClusterEngine: the engine over a commit log and an object store.
 //
-// Start: load the newest snapshot, replay the log, create the genesis entry if the log is empty,
-// register. Stop: end windows, write what is pending within the drain bound, leave the cluster,
-// join every task.
+// It has two halves, and hands each call of api::Engine to one of them: ClusterCore has the log,
+// brokers, topics and groups, and BucketData has the records.
 #pragma once
 
-#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "api/engine.h"
-#include "base/decision_ring.h"
-#include "base/log.h"
-#include "base/metrics.h"
-#include "commitlog/commit_log.h"
-#include "engine/fetch/cache.h"
-#include "engine/fetch/fetcher.h"
-#include "engine/fetch/reader.h"
-#include "engine/groups/classic_groups.h"
-#include "engine/groups/rebalancer.h"
-#include "engine/log/follower.h"
-#include "engine/log/proposer.h"
-#include "engine/log/snapshotter.h"
-#include "engine/members/membership.h"
+#include "api/topic_configs.h"
+#include "engine/cluster/cluster_core.h"
+#include "engine/data/bucket_data.h"
 #include "engine/options.h"
-#include "engine/produce/batcher.h"
-#include "engine/produce/held_batches.h"
-#include "engine/upkeep/upkeep.h"
-#include "objstore/object_store.h"
-#include "rt/random.h"
 
 namespace weir::engine {
 
-class ClusterEngine final : public Engine, private FoldListener {
+class ClusterEngine final : public api::Engine {
  public:
+  /// All of them outlive the engine. Every pointer may be null.
   struct Parts {
     rt::Loop& loop;
     rt::Random& random;
     objstore::ObjectStore& store;
     commitlog::CommitLog& log;
-    /// Pool of the cache; what a committed batch occupies is counted there.
+    /// The memory of committed batches in the cache is counted in this pool.
     MemoryPool& cache_pool;
-    /// May be null.
-    DeathWitness* witness;
+    /// Proves the death of other brokers, where the store can.
+    DeathWitness* witness = nullptr;
     Logger& logger;
     Metrics& metrics;
-    /// Values of topic configs for maintenance; null: what is set on the topics, and defaults.
-    const TopicConfigs* topic_configs = nullptr;
-    /// The same store and log for what must not hold up producers and tail readers: readers of old
-    /// data, and maintenance. Null: `store` and `log`.
+    /// Tells the configs of topics. Without it, only what is set on a topic overrides the defaults.
+    const api::TopicConfigs* topic_configs = nullptr;
+    /// Readers of old data and maintenance reach the same store and log through these three, so
+    /// that they do not hold up producers and tail readers.
     objstore::ObjectStore* cold_store = nullptr;
     objstore::ObjectStore* maintenance_store = nullptr;
     commitlog::CommitLog* maintenance_log = nullptr;
-    /// For compression of what is stored, and the long work of maintenance. Null: on the loop.
+    /// Compression and the long work of maintenance run on this pool, or else on the loop.
     rt::Workers* workers = nullptr;
-    /// Hears of the death of other brokers where `witness` cannot. May be null.
+    /// Hears of the death of other brokers where `witness` cannot.
     PeerWatch* peers = nullptr;
   };
   ClusterEngine(Parts parts, Options options);
-  ~ClusterEngine() override;
 
-  /// Brings the broker to the point where it may serve. Errors say what to do.
+  /// Brings the broker to the point where it may serve. Fails as ClusterCore::start does.
   rt::Task<Result<void>> start(MonoTime deadline);
-  /// Requests are still served, but connections end.
-  void will_stop() { membership_.will_leave(); }
-  /// Writes out and leaves, at the latest at `deadline`.
+  /// Commits what is buffered and leaves the cluster, at the latest at `deadline`.
   rt::Task<void> stop(MonoTime deadline);
-  /// Ends when the engine has halted (Status::halted says why) or begins to stop.
-  rt::Task<void> halted();
-  /// Whether this start made the cluster: the store held none.
-  bool founded() const { return founded_; }
+  /// Says how many more bytes of records the store has room for. The engine counts down from there;
+  /// at 0 it refuses records and is not ready, while everything else goes on.
+  void note_room(std::uint64_t bytes) { data_.note_room(bytes); }
+  /// Says why the engine has stopped for good, or is empty.
+  const std::string& halt_reason() { return follower().halted(); }
 
-  rt::Loop& loop() override { return parts_.loop; }
-  const state::Catalog& catalog() const override { return follower_.state(); }
-  Status status() const override;
-  NodeId node_id() const override;
-  rt::Task<Result<void>> barrier(MonoTime deadline) override;
-  rt::Task<std::vector<ProduceOutcome>> produce(std::vector<ProduceItem> items,
-                                                MonoTime deadline) override;
-  rt::Task<std::vector<FetchedPartition>> fetch(std::vector<FetchItem> items, FetchOptions options,
-                                                const bool* cancelled) override;
-  void wake_parked() override {
-    fetcher_.wake_all();
-    groups_.wake_all();
+  api::Status status() const override;
+  void wake_parked() override;
+
+  // --- the data half ---
+  rt::Task<std::vector<api::ProduceOutcome>> produce(std::vector<api::ProduceItem> items,
+                                                     MonoTime deadline) override {
+    return data_.produce(std::move(items), deadline);
   }
-  rt::Task<std::vector<TimestampAnswer>> find_timestamps(std::vector<TimestampQuery> queries,
-                                                         MonoTime deadline) override;
-  rt::Task<std::vector<CreateTopicOutcome>> create_topics(std::vector<NewTopic> topics,
-                                                          MonoTime deadline) override;
-  rt::Task<std::vector<Outcome>> delete_topics(std::vector<TopicId> topics,
-                                               MonoTime deadline) override;
-  rt::Task<std::vector<Outcome>> create_partitions(std::vector<GrowTopic> topics,
-                                                   MonoTime deadline) override;
-  rt::Task<std::vector<Outcome>> alter_configs(std::vector<AlterConfig> changes,
-                                               MonoTime deadline) override;
-  rt::Task<std::vector<DeleteRecordsOutcome>> delete_records(std::vector<DeleteRecordsItem> items,
-                                                             MonoTime deadline) override;
-  rt::Task<Outcome> raise_feature_level(FeatureLevel level, MonoTime deadline) override;
-  rt::Task<Outcome> expire_broker(NodeId node, MonoTime deadline) override;
-  rt::Task<Result<ProducerId>> new_producer_id(MonoTime deadline) override;
-  GroupApi& groups() override { return groups_; }
-  ConsumerGroupApi& consumer_groups() override { return consumer_groups_; }
+  rt::Task<std::vector<api::FetchedPartition>> fetch(std::vector<api::FetchItem> items,
+                                                     api::FetchOptions options,
+                                                     const bool* cancelled) override {
+    return data_.fetch(std::move(items), options, cancelled);
+  }
+  rt::Task<std::vector<api::TimestampAnswer>> find_timestamps(
+      std::vector<api::TimestampQuery> queries, MonoTime deadline) override {
+    return data_.find_timestamps(std::move(queries), deadline);
+  }
+  Maintenance& maintenance() { return data_.maintenance(); }
 
-  /// What this engine decided last.
-  const DecisionRing& decisions() const { return decisions_; }
-  /// For tests and tools.
-  Follower& follower() { return follower_; }
-  Snapshotter& snapshotter() { return snapshotter_; }
-  Maintenance& maintenance() { return maintenance_; }
+  // --- the cluster half ---
+  void will_stop() { core_.will_stop(); }
+  rt::Task<void> halted() { return core_.halted(); }
+  bool founded() const { return core_.founded(); }
+  std::string commit_trouble() const { return core_.commit_trouble(); }
+  const DecisionRing& decisions() { return core_.decisions(); }
+  rt::Loop& loop() override { return core_.loop(); }
+  const api::Catalog& catalog() const override { return core_.state(); }
+  std::optional<std::string> not_ready_reason() const override { return core_.not_ready_reason(); }
+  Position folded() const override { return core_.folded(); }
+  FeatureLevel feature_level() const override { return core_.state().level(); }
+  NodeId node_id() const override { return core_.node_id(); }
+  /// One log orders all partitions, so every barrier covers all of them.
+  rt::Task<Result<void>> barrier(MonoTime deadline, std::vector<api::NamedTopic> = {}) override {
+    return core_.barrier(deadline);
+  }
+  rt::Task<std::vector<api::CreateTopicOutcome>> create_topics(std::vector<api::NewTopic> topics,
+                                                               MonoTime deadline) override {
+    return core_.topics().create_topics(std::move(topics), deadline);
+  }
+  rt::Task<std::vector<api::Outcome>> delete_topics(std::vector<TopicId> topics,
+                                                    MonoTime deadline) override {
+    return core_.topics().delete_topics(std::move(topics), deadline);
+  }
+  rt::Task<std::vector<api::Outcome>> create_partitions(std::vector<api::GrowTopic> topics,
+                                                        MonoTime deadline) override {
+    return core_.topics().create_partitions(std::move(topics), deadline);
+  }
+  rt::Task<std::vector<api::Outcome>> alter_configs(std::vector<api::AlterConfig> changes,
+                                                    MonoTime deadline) override {
+    return core_.topics().alter_configs(std::move(changes), deadline);
+  }
+  rt::Task<std::vector<api::DeleteRecordsOutcome>> delete_records(
+      std::vector<api::DeleteRecordsItem> items, MonoTime deadline) override {
+    return core_.topics().delete_records(std::move(items), deadline);
+  }
+  rt::Task<api::Outcome> raise_feature_level(FeatureLevel level, MonoTime deadline) override {
+    return core_.raise_feature_level(level, deadline);
+  }
+  rt::Task<api::Outcome> expire_broker(NodeId node, MonoTime deadline) override {
+    return core_.expire_broker(node, deadline);
+  }
+  rt::Task<Result<ProducerId>> new_producer_id(MonoTime deadline) override {
+    return core_.producer_ids().take(deadline);
+  }
+  api::GroupApi& groups() override { return core_.groups().classic(); }
+  api::ConsumerGroupApi& consumer_groups() override { return core_.groups().consumer(); }
+  api::OffsetApi& offsets() override { return core_.groups().offsets(); }
+  api::GroupDirectoryApi& group_directory() override { return core_.groups().directory(); }
+
+  // --- for tests and tools ---
+  bool ready() const { return !not_ready_reason(); }
+  std::size_t parked_fetches() const { return data_.parked_fetches(); }
+  std::size_t parked_group_calls() { return core_.groups().parked(); }
+  bool snapshots_disputed() const { return is_disputed(core_.state()); }
+  Follower& follower() { return core_.follower(); }
+  Proposer& proposer() { return core_.proposer(); }
+  Snapshotter& snapshotter() { return core_.snapshotter(); }
 
  private:
-  void on_folded(const state::EntryView& entry, const state::Folded& folded) override;
-  rt::Task<Result<void>> catch_up(MonoTime deadline);
-  rt::Task<Result<void>> reload();
-  rt::Task<Result<void>> ensure_genesis(MonoTime deadline);
-  rt::Task<Result<void>> refuse_orphaned_data();
-  objstore::ObjectStore& maintenance_store() {
-    return parts_.maintenance_store ? *parts_.maintenance_store : parts_.store;
-  }
-  const TopicConfigs& topic_configs() const {
-    return parts_.topic_configs ? *parts_.topic_configs : own_configs_;
-  }
-  bool busy() const;
-  bool clients_at_work() const;
-  bool answer_known_duplicate(const QueuedBatch& batch) const;
-  rt::Task<void> poll();
-  Duration poll_pace() const;
-  void adapt_poll(bool found);
-
-  OwnTopicConfigs own_configs_;
-  Parts parts_;
-  Options options_;
-  DecisionRing decisions_{"state"};
-  Follower follower_;
-  RequestPacer pacer_;
-  Proposer proposer_;
-  Membership membership_;
-  Cache cache_;
-  Reader reader_;
-  Batcher batcher_;
-  Sequences sequences_;
-  Fetcher fetcher_;
-  Snapshotter snapshotter_;
-  Maintenance maintenance_;
-  Groups groups_;
-  ConsumerGroups consumer_groups_;
-
-  ProducerId producer_ids_next_{0};
-  ProducerId producer_ids_end_{0};
-  bool taking_producer_ids_ = false;
-  rt::Event producer_ids_taken_;
-  /// When a client last wanted something that others' entries may matter for.
-  MonoTime asked_at_{};
-  Duration poll_step_{};
-  bool serving_ = false;
-  bool founded_ = false;
-  bool stopping_ = false;
-  MonoTime stop_deadline_{};
-  rt::Event stop_;
-  /// Joined first when stopping: what is buffered is committed before this broker leaves the
-  /// cluster.
-  rt::Scope batcher_scope_;
-  rt::Scope scope_;
+  api::OwnTopicConfigs own_configs_;
+  ClusterCore core_;
+  BucketData data_;
 };
 
 }  // namespace weir::engine

@@ -16,7 +16,7 @@ class ClusterFaultsTest : public testing::ClusterFixture {};
 
 TEST_F(ClusterFaultsTest, a_restarted_broker_serves_everything_that_was_acknowledged) {
   EngineNode& a = start("a");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   std::vector<std::string> expected;
   for (int i = 0; i < 200; ++i) {
     expected.push_back("value " + std::to_string(i));
@@ -27,14 +27,14 @@ TEST_F(ClusterFaultsTest, a_restarted_broker_serves_everything_that_was_acknowle
   EngineNode& again = start("a");
   EXPECT_EQ(values_of(fetch("a", again, at, Offset(0)).records), expected);
   EXPECT_EQ(produce("a", again, batch_of(at, {"next"})).base_offset, Offset(200));
-  EXPECT_GT(again->status().folded, Position(200));
+  EXPECT_GT(again->folded(), Position(200));
 }
 
 TEST_F(ClusterFaultsTest, two_brokers_share_one_order) {
   EngineNode& a = start("a");
   EngineNode& b = start("b");
   EXPECT_NE(a->node_id(), b->node_id());
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   // A topic is visible on any broker at once, after a barrier.
   ASSERT_TRUE(get(node("b"), b->barrier(soon("b"))).has_value());
   EXPECT_NE(b->catalog().topic("t"), nullptr);
@@ -52,7 +52,7 @@ TEST_F(ClusterFaultsTest, a_silent_broker_is_expired_and_a_paused_one_comes_back
   EngineNode& a = start("a");
   EngineNode& b = start("b");
   world_.run_for(2s);
-  Incarnation first = b->status().incarnation;
+  Incarnation first = b->proposer().incarnation();
   node("b").pause();
   world_.run_for(30s);
   EXPECT_EQ(a->catalog().brokers().size(), 1u);
@@ -61,8 +61,8 @@ TEST_F(ClusterFaultsTest, a_silent_broker_is_expired_and_a_paused_one_comes_back
   // A broker that believes to be alone looks rarely; a barrier makes it look.
   ASSERT_TRUE(get(node("a"), a->barrier(soon("a"))).has_value());
   EXPECT_EQ(a->catalog().brokers().size(), 2u);
-  EXPECT_NE(b->status().incarnation, first);
-  EXPECT_TRUE(b->status().ready);
+  EXPECT_NE(b->proposer().incarnation(), first);
+  EXPECT_TRUE(b->ready());
 }
 
 TEST_F(ClusterFaultsTest, brokers_that_were_expired_come_back_with_their_node_ids) {
@@ -91,41 +91,41 @@ TEST_F(ClusterFaultsTest, a_dead_broker_is_unregistered_on_demand_and_a_live_one
   EngineNode& b = start("b");
   world_.run_for(2s);
   const NodeId id = b->node_id();
-  const Incarnation first = b->status().incarnation;
+  const Incarnation first = b->proposer().incarnation();
   EXPECT_TRUE(get(node("a"), a->expire_broker(id, soon("a"))).ok());
   world_.run_for(10s);
   ASSERT_TRUE(get(node("a"), a->barrier(soon("a"))).has_value());
   EXPECT_EQ(a->catalog().brokers().size(), 2u);
-  EXPECT_NE(b->status().incarnation, first);
+  EXPECT_NE(b->proposer().incarnation(), first);
   const NodeId again = b->node_id();
   node("b").pause();
   EXPECT_TRUE(get(node("a"), a->expire_broker(again, soon("a"))).ok());
   EXPECT_EQ(a->catalog().brokers().size(), 1u);
-  EXPECT_EQ(get(node("a"), a->expire_broker(again, soon("a"))).refusal, Refusal::not_found);
+  EXPECT_EQ(get(node("a"), a->expire_broker(again, soon("a"))).refusal, api::Refusal::not_found);
   node("b").resume();
   world_.run_for(5s);
 }
 
 TEST_F(ClusterFaultsTest, the_feature_level_rises_only_to_what_every_broker_supports) {
   EngineNode& a = start("a");
-  const FeatureLevel now = a->status().feature_level;
+  const FeatureLevel now = a->feature_level();
   EXPECT_EQ(get(node("a"), a->raise_feature_level(now, soon("a"))).refusal,
-            Refusal::guard_mismatch);
+            api::Refusal::guard_mismatch);
   const FeatureLevel beyond(static_cast<std::uint16_t>(now.value + 1));
   EXPECT_EQ(get(node("a"), a->raise_feature_level(beyond, soon("a"))).refusal,
-            Refusal::unsupported_level);
-  EXPECT_EQ(a->status().feature_level, now);
+            api::Refusal::unsupported_level);
+  EXPECT_EQ(a->feature_level(), now);
 }
 
 TEST_F(ClusterFaultsTest, a_broker_that_joins_an_idle_one_does_not_take_it_for_dead) {
   EngineNode& a = start("a");
-  Incarnation first = a->status().incarnation;
+  Incarnation first = a->proposer().incarnation();
   // Whenever it joins, relative to the rare looks of a broker that is alone.
   for (int i = 0; i < 5; ++i) {
     world_.run_for(33s);
     EngineNode& b = start("b");
     world_.run_for(30s);
-    EXPECT_EQ(a->status().incarnation, first);
+    EXPECT_EQ(a->proposer().incarnation(), first);
     EXPECT_EQ(a->catalog().brokers().size(), 2u);
     run(node("b"), b->stop(soon("b")));
     node("b").exit();
@@ -139,19 +139,19 @@ TEST_F(ClusterFaultsTest, a_segment_uploaded_before_an_expiry_is_uploaded_again)
   slow.commit_gap = 1s;
   slow.poll_quiet = 60s;
   EngineNode& b = start("b", slow);
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   ASSERT_TRUE(get(node("b"), b->barrier(soon("b"))).has_value());
   // The segment is in the store, its command waits for the commit gap, and the broker sleeps.
-  std::optional<ProduceOutcome> done;
-  auto send = [](EngineNode& e, ProduceItem item, MonoTime deadline,
-                 std::optional<ProduceOutcome>* out) -> rt::Task<void> {
-    std::vector<ProduceItem> items;
+  std::optional<api::ProduceOutcome> done;
+  auto send = [](EngineNode& e, api::ProduceItem item, MonoTime deadline,
+                 std::optional<api::ProduceOutcome>* out) -> rt::Task<void> {
+    std::vector<api::ProduceItem> items;
     items.push_back(std::move(item));
     *out = (co_await e->produce(std::move(items), deadline)).front();
   };
   node("b").spawn(send(b, batch_of(at, {"first"}), node("b").loop().now() + 120s, &done));
   node("b").spawn(send(b, batch_of(at, {"x"}), node("b").loop().now() + 120s, &done));
-  ASSERT_TRUE(world_.run_while([&] { return b->status().pending_commands == 0; }, 1s));
+  ASSERT_TRUE(world_.run_while([&] { return b->proposer().pending() == 0; }, 1s));
   node("b").pause();
   world_.run_for(30s);
   ASSERT_EQ(a->catalog().brokers().size(), 1u);
@@ -169,7 +169,7 @@ TEST_F(ClusterFaultsTest, a_read_that_finds_a_new_start_is_out_of_range_and_skip
   EngineNode& a = start("a", options);
   options.endpoints.front().host = "b";
   EngineNode& b = start("b", options);
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   ASSERT_TRUE(get(node("b"), b->barrier(soon("b"))).has_value());
   produce("b", b, batch_of(at, {"x"}));
   produce("a", a, batch_of(at, {"y"}));
@@ -179,12 +179,12 @@ TEST_F(ClusterFaultsTest, a_read_that_finds_a_new_start_is_out_of_range_and_skip
   auto page = get(node("b"), store_.list("data/", ""));
   std::vector<std::string> names;
   for (const objstore::ObjectInfo& object : page->objects)
-    if (object.name.find(b->status().incarnation.hex()) != std::string::npos)
+    if (object.name.find(b->proposer().incarnation().hex()) != std::string::npos)
       names.push_back(object.name);
   ASSERT_EQ(names.size(), 1u);
   ASSERT_TRUE(get(node("b"), store_.remove(names)).has_value());
-  FetchedPartition got = fetch("a", a, at, Offset(0));
-  EXPECT_EQ(got.refusal, Refusal::offset_out_of_range);
+  api::FetchedPartition got = fetch("a", a, at, Offset(0));
+  EXPECT_EQ(got.refusal, api::Refusal::offset_out_of_range);
   EXPECT_EQ(got.info.start, Offset(1));
   EXPECT_TRUE(got.records.empty());
 }
@@ -192,7 +192,7 @@ TEST_F(ClusterFaultsTest, a_read_that_finds_a_new_start_is_out_of_range_and_skip
 TEST_F(ClusterFaultsTest, a_clean_stop_commits_what_is_buffered_and_leaves) {
   EngineNode& a = start("a");
   EngineNode& b = start("b");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   EXPECT_TRUE(produce("a", a, batch_of(at, {"x"})).ok());
   run(node("a"), a->stop(soon("a")));
   world_.run_for(3s);
@@ -230,7 +230,7 @@ class DamagedLog final : public commitlog::ForwardingLog {
 
 TEST_F(ClusterFaultsTest, a_damaged_entry_is_named_and_a_snapshot_behind_it_heals) {
   EngineNode& a = start("a");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   for (int i = 0; i < 5; ++i) produce("a", a, batch_of(at, {"x"}));
   DamagedLog damaged(log_, Position(3));
   rt::sim::SimNode& n = world_.start_node({.host = "b"});
@@ -253,7 +253,7 @@ TEST_F(ClusterFaultsTest, a_broker_that_met_damage_is_missed_and_a_snapshot_is_w
   rare.snapshot_entries = 100'000;
   rare.session_timeout = 3s;
   EngineNode& a = start("a", rare);
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   DamagedLog damaged(log_, Position(12));
   rare.endpoints = quick_options("b").endpoints;
   rt::sim::SimNode& n = world_.start_node({.host = "b"});
@@ -261,7 +261,7 @@ TEST_F(ClusterFaultsTest, a_broker_that_met_damage_is_missed_and_a_snapshot_is_w
   ASSERT_TRUE(get(n, b->start(n.loop().now() + 5s)).has_value());
   for (int i = 0; i < 15; ++i) produce("a", a, batch_of(at, {"x"}));
   world_.run_for(2s);
-  EXPECT_NE(b->status().halted.find("position 12"), std::string::npos) << b->status().halted;
+  EXPECT_NE(b->halt_reason().find("position 12"), std::string::npos) << b->halt_reason();
   EXPECT_TRUE(get(node("a"), store_.list("snapshot/", "")).value().objects.empty());
   n.kill();
   // Started again, it waits until somebody has gone past the damage for it.
@@ -300,7 +300,7 @@ class LeftBehindTest : public ClusterFaultsTest {
   }
   LateNews late_{log_};
   EngineNode* a_ = nullptr;
-  PartitionRef at_;
+  api::PartitionRef at_;
 };
 
 TEST_F(LeftBehindTest, a_broker_that_only_seems_so_goes_on_without_a_snapshot) {
@@ -322,7 +322,7 @@ TEST_F(LeftBehindTest, a_refusal_of_what_is_folded_says_nothing) {
 
 TEST_F(ClusterFaultsTest, a_store_that_was_rolled_back_stops_the_broker_with_a_sentence) {
   EngineNode& a = start("a");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   produce("a", a, batch_of(at, {"x"}));
   // What an older copy of the store looks like: the newest entries are gone.
   class Older final : public commitlog::ForwardingLog {
@@ -341,8 +341,8 @@ TEST_F(ClusterFaultsTest, a_store_that_was_rolled_back_stops_the_broker_with_a_s
   ASSERT_TRUE(get(n, b->start(n.loop().now() + 5s)).has_value());
   older.rolled_back = true;
   world_.run_for(30s);
-  EXPECT_NE(b->status().halted.find("rolled back"), std::string::npos) << b->status().halted;
-  EXPECT_FALSE(b->status().ready);
+  EXPECT_NE(b->halt_reason().find("rolled back"), std::string::npos) << b->halt_reason();
+  EXPECT_FALSE(b->ready());
   EXPECT_EQ(produce("b", b, batch_of(at, {"y"})).failure->code, ErrorCode::unavailable);
 }
 

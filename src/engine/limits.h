@@ -1,25 +1,38 @@
-// Limits of the engine, named with units. docs/design.md, 15.
+// Limits of the engine, named with units.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 
 #include "base/time.h"
+#include "commitlog/limits.h"
 
 namespace weir::engine {
 
-/// Commands that go into one entry, and their bytes before compression.
+/// Commands that go into one entry.
 inline constexpr std::size_t kEntryCommandsMax = 4'096;
-inline constexpr std::size_t kEntryCommandBytesMax = 4u << 20;
+/// What one command may take, uncompressed and with its inline records; all commands of an entry
+/// together take no more. The rest of an entry is for its header and each command's type and
+/// length. Every other limit on the size of a command follows from this one.
+inline constexpr std::size_t kCommandBytesMax = commitlog::kEntryBytesMax - kEntryCommandsMax * 32;
+/// An entry takes no further command once its commands have this size, so that a fold stays short.
+inline constexpr std::size_t kEntryCommandBytesMax = 2u << 20;
 /// Spans of one AppendSpans command.
 inline constexpr std::size_t kSpansPerCommandMax = 4'096;
+/// Records of one inline flush, in whole MiB. A span is described in less than 128 bytes.
+inline constexpr std::size_t kInlineBytesMax =
+    (kCommandBytesMax - kSpansPerCommandMax * 128) >> 20 << 20;
 /// Topics of one CreateTopics command.
 inline constexpr std::size_t kTopicsPerCommandMax = 1'000;
 /// Commands numbered but not yet folded; more are refused as unavailable.
 inline constexpr std::size_t kPendingCommandsMax = 65'536;
+/// The bytes of pending commands, without inline records. Above it only small commands are taken,
+/// so that large requests in an outage neither fill the memory nor shut out signs of life.
+inline constexpr std::size_t kPendingCommandBytesMax = 2 * kCommandBytesMax;
+inline constexpr std::size_t kSmallCommandBytes = 256;
 /// Batches that wait for an earlier sequence of their producer.
 inline constexpr std::size_t kAheadBatchesMax = 16'384;
-/// How long such a batch waits at most (docs/design.md, 7).
+/// How long such a batch waits at most.
 inline constexpr Duration kAheadWaitMax = 2s;
 /// Fetches parked at one broker.
 inline constexpr std::size_t kParkedFetchesMax = 100'000;
@@ -39,8 +52,6 @@ inline constexpr std::size_t kWarmRegionsMax = 256;
 inline constexpr std::size_t kReadAheadBytesMax = 16u << 20;
 /// Members of groups in one VouchMembers or ExpireMembers command.
 inline constexpr std::size_t kMembersPerCommandMax = 10'000;
-/// Encoded size of one command of a group; a larger request is refused before it is proposed.
-inline constexpr std::size_t kGroupCommandBytesMax = 16u << 20;
 /// JoinGroup and SyncGroup requests parked at one broker.
 inline constexpr std::size_t kParkedGroupCallsMax = 100'000;
 /// Offsets of one ExpireOffsets command.
@@ -67,8 +78,7 @@ inline constexpr std::size_t kSnapshotsKept = 3;
 inline constexpr std::uint64_t kReplayRequests = 32;
 /// Producer ids taken from the state at once.
 inline constexpr std::int32_t kProducerIdBlock = 1'000;
-/// Inline bytes that the state may keep alive; above it every flush becomes segments
-/// (docs/design.md, 6).
+/// Inline bytes that the state may keep alive; above it every flush becomes segments.
 inline constexpr std::uint64_t kInlineBytesLiveMax = 1ull << 30;
 
 /// An expression that a consumer subscribes with, and what matching it may take.
@@ -90,8 +100,6 @@ inline constexpr Duration kPacerBurst = 1s;
 inline constexpr std::size_t kPartitionsPerSlice = 256;
 /// Spans that a merge looks at in one partition and round.
 inline constexpr std::size_t kMergeSpansPerPartition = 4'096;
-/// Topics whose parsed settings are kept.
-inline constexpr std::size_t kTopicRulesKeptMax = 100'000;
 /// Partitions, segments or names of one command or request of maintenance.
 inline constexpr std::size_t kItemsPerCommandMax = 1'000;
 /// Partitions whose spans one command replaces: folding it takes a few milliseconds.
@@ -121,7 +129,7 @@ inline constexpr Duration kCompactionProofWait = 10s;
 /// How long a partition that could not be compacted is left alone, and how many are remembered.
 inline constexpr Duration kCompactionRetryAfter = 10min;
 inline constexpr std::size_t kCompactionFailuresMax = 10'000;
-/// Of the scrubber: its requests, and the segments that one cycle remembers.
+/// The scrubber's rate of requests, and how many segments one of its cycles remembers.
 inline constexpr std::uint64_t kScrubRequestsPerSecond = 2;
 inline constexpr std::size_t kScrubObjectsMax = 1'000'000;
 /// Objects that the store refuses before a merge that has read nothing gives up.

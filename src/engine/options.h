@@ -6,20 +6,29 @@
 #include <string>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/ids.h"
 #include "base/time.h"
-#include "state/catalog.h"
 
 namespace weir::engine {
 
-/// What keeps a cluster small and fast while it runs (docs/design.md, 11).
+/// Brokers of one cluster may be given different graces. None removes an entry sooner than this
+/// after the floor passed it, and none relies on more.
+inline constexpr Duration kLogGraceMin = 1min;
+
+/// What keeps a cluster small and fast while it runs.
 struct MaintenanceOptions {
   bool enabled = true;
 
   Duration retention_check = 5min;
-  /// How often the cluster's clock gets a mark while records arrive, and at least.
+  /// The cluster is told the time this often: while records arrive, and while none do.
   Duration clock_interval = 1min;
   Duration clock_interval_idle = 30min;
+
+  /// Producers that wrote nothing for so long are forgotten, unless `producer.id.expiration.ms` is
+  /// set for the whole cluster; how often that is checked.
+  Duration producer_expiration = 24h;
+  Duration producer_expiration_check = 10min;
 
   Duration merge_interval = 20s;
   /// Spans younger than this are left alone, unless the log is to be truncated past them.
@@ -28,20 +37,25 @@ struct MaintenanceOptions {
   std::size_t merge_spans_min = 8;
   /// Larger regions stay where they are.
   std::size_t merge_leave_bytes = 1u << 20;
-  /// Of a merged region, and of the segment that holds many.
+  /// A merge makes regions, and segments that hold many of them, of about these sizes.
   std::size_t merge_region_bytes = 4u << 20;
   std::size_t merge_segment_bytes = 64u << 20;
   /// Sources that one pass of a merge holds in memory. Where many partitions share each segment of
   /// flushes, every pass reads all of these segments, so few large passes save requests.
   std::size_t merge_pass_bytes = 128u << 20;
+  /// What a pass may hold beyond that, as far as the cache can spare it.
+  std::size_t merge_borrow_bytes = 0;
   /// A segment at least this large is rewritten when more than half of it is dead.
   std::size_t rewrite_bytes_min = 4u << 20;
 
   Duration compaction_interval = 15s;
   /// Whether compaction leaves young flushes to a merge first, which saves requests.
   bool merge_before_compaction = true;
-  /// For the table of keys of one partition's run.
+  /// The table of keys may take this much while one partition is compacted.
   std::size_t compaction_memory_bytes = 128u << 20;
+  /// A compaction holds three such pieces: sources, the run that it makes, and results to be
+  /// written.
+  std::size_t compaction_piece_bytes = 64u << 20;
   /// Dirty bytes that make a run by ratio worth it.
   std::uint64_t compaction_dirty_bytes_min = 1u << 20;
 
@@ -55,14 +69,17 @@ struct MaintenanceOptions {
   Duration scrub_pause = 1min;
   std::uint64_t scrub_bytes_per_second = 4u << 20;
 
+  /// Truncation pauses this long after a round that failed, and no longer after any other.
   Duration truncate_interval = 30s;
-  /// Entries that make a higher floor worth it.
+  /// Entries that make a higher floor worth it, unless they hold records that have ended.
   std::uint64_t truncate_entries_min = 1'000;
-  /// How long an entry below the floor stays at least; 0: no clock is trusted, and every result is
-  /// confirmed by reading the floor.
+  /// How long this broker leaves an entry below the floor.
   Duration log_grace = 1h;
+  /// How long it expects the others to leave one, if that is less. 0: no clock is trusted, and
+  /// every result is confirmed by reading the floor.
+  Duration log_grace_trusted = kLogGraceMin;
 
-  /// Of all maintenance of this broker together.
+  /// All jobs of this broker together stay within these rates.
   std::uint64_t requests_per_second = 50;
   std::uint64_t bytes_per_second = 256u << 20;
 };
@@ -76,13 +93,15 @@ struct RequestBudget {
 };
 
 struct Options {
-  /// Used when the store is empty, and compared with the store's otherwise. Empty: accept the
-  /// store's, or make one.
+  /// A new cluster gets this id, and an existing one must have it. If it is empty, a new cluster
+  /// gets a random id and any existing one is accepted.
   std::string cluster_id;
+  /// A cluster that this broker founds begins at this feature level.
+  FeatureLevel feature_level{2};
   std::optional<NodeId> node_id;
   std::optional<std::string> zone;
   bool shared_identity = false;
-  std::vector<state::BrokerEndpoint> endpoints;
+  std::vector<api::BrokerEndpoint> endpoints;
   std::string software_version;
   Duration session_timeout = 9s;
 
@@ -99,16 +118,17 @@ struct Options {
   /// A create starts no earlier than this after the start of the previous one.
   Duration commit_gap = 0ms;
 
-  /// Pace of looking for other brokers' entries: while fetches are parked or others live, and else.
+  /// The pause between two looks for other brokers' entries: while requests are parked, while none
+  /// are, and while this broker is alone.
   Duration poll_busy = 100ms;
   Duration poll_quiet = 1s;
   Duration poll_alone = 5s;
-  /// The same for a broker with peers and no clients at work. Absent: poll_quiet.
+  /// A broker with peers and no active clients pauses this long, or else `poll_quiet`.
   std::optional<Duration> poll_idle;
   /// How often the last folded entry is looked at, to notice a store that was rolled back.
   Duration tail_check = 5s;
 
-  /// Offsets of groups without members go after this; how often that is looked at.
+  /// Offsets of groups without members are kept this long, and checked for expiry this often.
   Duration offsets_retention = 168h;
   Duration offsets_retention_check = 10min;
 
@@ -117,8 +137,6 @@ struct Options {
   Duration snapshot_interval_min = 1min;
 
   MaintenanceOptions maintenance;
-
-  std::size_t cache_bytes = 256u << 20;
 };
 
 }  // namespace weir::engine

@@ -78,13 +78,13 @@ class RequestCostTest : public testing::ClusterFixture {
   struct Load {
     std::size_t batch_bytes = 1'000;
     Duration every = 10ms;
-    PartitionRef at;
+    api::PartitionRef at;
   };
   /// Produces for so long; acks are noted in `acks_`.
   void load(const std::string& host, EngineNode& engine, Load load, Duration time) {
     node(host).spawn(keep_producing(engine, load, node(host).loop().now() + time));
   }
-  void consume(const std::string& host, EngineNode& engine, PartitionRef at) {
+  void consume(const std::string& host, EngineNode& engine, api::PartitionRef at) {
     node(host).spawn(keep_fetching(engine, at));
   }
   CountingStore::Counts counted_in(Duration time) {
@@ -117,18 +117,18 @@ class RequestCostTest : public testing::ClusterFixture {
     }
     co_await calls.join();
   }
-  rt::Task<void> produce_one(EngineNode& engine, ProduceItem item) {
+  rt::Task<void> produce_one(EngineNode& engine, api::ProduceItem item) {
     MonoTime begin = engine->loop().now();
-    std::vector<ProduceItem> items;
+    std::vector<api::ProduceItem> items;
     items.push_back(std::move(item));
     auto done = co_await engine->produce(std::move(items), begin + 30s);
     EXPECT_TRUE(done.front().ok());
     acks_.push_back(engine->loop().now() - begin);
   }
-  rt::Task<void> keep_fetching(EngineNode& engine, PartitionRef at) {
+  rt::Task<void> keep_fetching(EngineNode& engine, api::PartitionRef at) {
     Offset next(0);
     for (;;) {
-      FetchOptions options;
+      api::FetchOptions options;
       options.bytes_max = 4u << 20;
       options.deadline = engine->loop().now() + 500ms;
       auto got = co_await engine->fetch({{at, next, 4u << 20}}, options, nullptr);
@@ -165,7 +165,7 @@ TEST_F(RequestCostTest, idle_brokers_do_not_take_each_other_for_dead) {
   EngineNode& c = start_paid("c");
   world_.run_for(10min);
   for (EngineNode* engine : {&a, &b, &c}) {
-    EXPECT_TRUE((*engine)->status().ready);
+    EXPECT_TRUE((*engine)->ready());
     EXPECT_EQ((*engine)->catalog().brokers().size(), 3u);
   }
   node("c").kill();
@@ -175,7 +175,7 @@ TEST_F(RequestCostTest, idle_brokers_do_not_take_each_other_for_dead) {
 
 TEST_F(RequestCostTest, a_hundred_kilobytes_a_second_cost_five_requests_a_second_at_most) {
   EngineNode& a = start_paid("a");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   load("a", a, {.batch_bytes = 1'000, .every = 10ms, .at = at}, 6min);
   consume("a", a, at);
   world_.run_for(30s);
@@ -189,7 +189,7 @@ TEST_F(RequestCostTest, a_hundred_kilobytes_a_second_cost_five_requests_a_second
 TEST_F(RequestCostTest, three_brokers_under_little_load_write_within_the_budget) {
   std::vector<EngineNode*> engines;
   for (const char* host : {"a", "b", "c"}) engines.push_back(&start_paid(host));
-  PartitionRef at{create_topic("a", *engines[0], "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", *engines[0], "t"), PartitionIndex(0)};
   world_.run_for(2s);
   for (std::size_t i = 0; i < 3; ++i) {
     std::string host(1, static_cast<char>('a' + i));
@@ -211,7 +211,7 @@ TEST_F(RequestCostTest, a_budget_that_was_asked_for_is_kept) {
   Options options = paid_options("a");
   options.request_budget = {.requests_per_second = 1, .commit_gap_max = 5s};
   EngineNode& a = start_paid("a", options);
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   load("a", a, {.batch_bytes = 1'000, .every = 100ms, .at = at}, 4min);
   world_.run_for(30s);
   // The budget is one of writes, which cost twelve times what reads do.
@@ -230,7 +230,7 @@ TEST_F(RequestCostTest, fewer_objects_are_written_when_the_window_may_grow) {
     options.flush_interval_max = longest;
     EngineNode& engine = start_paid(host, options);
     std::string name = "t" + std::to_string(longest / 1ms);
-    PartitionRef at{create_topic(host, engine, name), PartitionIndex(0)};
+    api::PartitionRef at{create_topic(host, engine, name), PartitionIndex(0)};
     load(host, engine, {.batch_bytes = 20'000, .every = 10ms, .at = at}, 35s);
     world_.run_for(5s);
     CountingStore::Counts counts = counted_in(25s);
@@ -255,7 +255,7 @@ TEST_F(RequestCostTest, fifty_megabytes_a_second_are_acknowledged_as_fast_as_the
   CountingStore::Counts counts = counted_in(4s);
   world_.run_for(3s);
   double window_ms = 150;
-  double segment_ms = 170.0 * 7.5 / 8;  // Of a window's 7.5 MB.
+  double segment_ms = 170.0 * 7.5 / 8;  // A window holds 7.5 MB.
   double expected_ms = window_ms / 2 + segment_ms + 31 + 62;
   EXPECT_LE(static_cast<double>(ack_p50() / 1ms), 1.3 * expected_ms);
   double windows = 4'000 / window_ms;

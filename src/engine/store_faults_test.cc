@@ -42,15 +42,15 @@ TEST_F(StoreFaultsTest, a_log_that_is_gone_stops_the_broker_with_a_sentence) {
     rt::sim::SimNode& n = world_.start_node({.host = host});
     EngineNode& b = n.make<EngineNode>(n, testing::SharedStores{store_, log}, quick_options(host));
     ASSERT_TRUE(get(n, b->start(n.loop().now() + 5s)).has_value());
-    PartitionRef at{create_topic(host, b, "t" + host), PartitionIndex(0)};
+    api::PartitionRef at{create_topic(host, b, "t" + host), PartitionIndex(0)};
     (writes ? log.creates_fail : log.reads_fail) = {ErrorCode::not_found, "it was replaced"};
     if (writes) {
       EXPECT_FALSE(produce(host, b, batch_of(at, {"x"})).ok());
     } else {
       world_.run_for(30s);
     }
-    EXPECT_NE(b->status().halted.find("was replaced"), std::string::npos) << b->status().halted;
-    EXPECT_FALSE(b->status().ready);
+    EXPECT_NE(b->halt_reason().find("was replaced"), std::string::npos) << b->halt_reason();
+    EXPECT_FALSE(b->ready());
     n.kill();
   }
 }
@@ -59,7 +59,7 @@ TEST_F(StoreFaultsTest, data_without_its_log_is_no_new_cluster) {
   Options options = quick_options("a");
   options.inline_bytes = 0;
   EngineNode& a = start("a", options);
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   ASSERT_TRUE(produce("a", a, batch_of(at, {"x"})).ok());
   for (bool snapshot : {false, true}) {
     if (snapshot) {
@@ -82,28 +82,27 @@ TEST_F(StoreFaultsTest, a_broker_that_cannot_commit_is_not_ready_until_it_can) {
   rt::sim::SimNode& n = world_.start_node({.host = "a"});
   EngineNode& a = n.make<EngineNode>(n, testing::SharedStores{store_, log}, quick_options("a"));
   ASSERT_TRUE(get(n, a->start(n.loop().now() + 5s)).has_value());
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   for (bool hangs : {false, true}) {
     if (hangs)
       log.creates_hang = &n.loop();
     else
       log.creates_fail = {ErrorCode::out_of_space, "no space left on device"};
-    n.spawn([](EngineNode& e, ProduceItem item) -> rt::Task<void> {
-      std::vector<ProduceItem> items;
+    n.spawn([](EngineNode& e, api::ProduceItem item) -> rt::Task<void> {
+      std::vector<api::ProduceItem> items;
       items.push_back(std::move(item));
       (void)co_await e->produce(std::move(items), e->loop().now() + 30s);
     }(a, batch_of(at, {"x"})));
     world_.run_for(2s);
-    EXPECT_TRUE(a->status().ready) << "one failure is nothing";
+    EXPECT_TRUE(a->ready()) << "one failure is nothing";
     world_.run_for(8s);
-    EXPECT_FALSE(a->status().ready);
-    EXPECT_NE(a->status().commit_trouble.find(hangs ? "does not answer" : "no space"),
-              std::string::npos)
-        << a->status().commit_trouble;
+    EXPECT_FALSE(a->ready());
+    EXPECT_NE(a->commit_trouble().find(hangs ? "does not answer" : "no space"), std::string::npos)
+        << a->commit_trouble();
     log.creates_fail.reset();
     log.creates_hang = nullptr;
     world_.run_for(3s);
-    EXPECT_TRUE(a->status().ready) << a->status().commit_trouble;
+    EXPECT_TRUE(a->ready()) << a->commit_trouble();
   }
 }
 
@@ -115,24 +114,24 @@ TEST_F(StoreFaultsTest, failing_uploads_make_a_broker_not_ready_for_a_while) {
       n.make<objstore::FaultStore>(store_, n.loop(), n.random(), objstore::FaultLaw{});
   EngineNode& a = n.make<EngineNode>(n, testing::SharedStores{store, log_}, options);
   ASSERT_TRUE(get(n, a->start(n.loop().now() + 5s)).has_value());
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   store.set_down(true);
   for (int i = 0; i < 10; ++i) {
     EXPECT_FALSE(produce("a", a, batch_of(at, {"x"})).ok());
     world_.run_for(500ms);
   }
-  EXPECT_FALSE(a->status().ready);
-  EXPECT_NE(a->status().commit_trouble.find("takes no segments"), std::string::npos);
+  EXPECT_FALSE(a->ready());
+  EXPECT_NE(a->commit_trouble().find("takes no segments"), std::string::npos);
   world_.run_for(20s);
-  EXPECT_TRUE(a->status().ready) << "so that clients try again";
+  EXPECT_TRUE(a->ready()) << "so that clients try again";
   store.set_down(false);
   EXPECT_TRUE(produce("a", a, batch_of(at, {"x"})).ok());
-  EXPECT_TRUE(a->status().ready);
+  EXPECT_TRUE(a->ready());
 }
 
 TEST_F(StoreFaultsTest, a_later_feature_level_stops_the_broker_with_a_sentence) {
   EngineNode& a = start("a");
-  std::uint16_t later = state::kFeatureLevelNewest + 1;
+  std::uint16_t later = api::kFeatureLevelNewest + 1;
   state::EntryHeader header;
   header.cluster_tag = state::cluster_tag_of(a->catalog().cluster_id());
   header.position = a->follower().next();
@@ -143,15 +142,15 @@ TEST_F(StoreFaultsTest, a_later_feature_level_stops_the_broker_with_a_sentence) 
   ASSERT_EQ(get(node("a"), log_.create(header.position, state::encode_entry(header, {}, {}))),
             commitlog::CreateOutcome::won);
   EXPECT_FALSE(get(node("a"), a->barrier(soon("a"))).has_value());
-  EXPECT_NE(a->status().halted.find("newer version"), std::string::npos) << a->status().halted;
-  EXPECT_FALSE(a->status().ready);
+  EXPECT_NE(a->halt_reason().find("newer version"), std::string::npos) << a->halt_reason();
+  EXPECT_FALSE(a->ready());
   EXPECT_LT(a->follower().state().level(), FeatureLevel(later));
 }
 
 TEST_F(StoreFaultsTest, a_cluster_made_by_a_later_program_is_refused) {
   state::command::Genesis genesis;
   genesis.cluster_id = "later";
-  genesis.feature_level = state::kFeatureLevelNewest + 1;
+  genesis.feature_level = api::kFeatureLevelNewest + 1;
   genesis.shard_count = 1;
   state::CommandGroup group;
   group.commands.push_back({state::command::Genesis::kType, encode_body(genesis)});

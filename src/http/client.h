@@ -19,6 +19,8 @@
 // another loop hops there and back (rt::resume_on), so that signing, TLS and checksums cost that
 // loop nothing. A client outlives the tasks that it handed out; a task may be destroyed while it
 // waits, which gives the request up.
+//
+// Tests: http/curl/curl_client_test.cc.
 #pragma once
 
 #include <cstddef>
@@ -37,22 +39,23 @@
 namespace weir::http {
 
 enum class Method : unsigned char { get, head, put, post, patch, remove };
-/// "GET", …; `remove` is DELETE.
+/// Returns the method's name in HTTP, such as "GET"; `remove` is DELETE.
 std::string_view to_string(Method method);
 
 using HeaderFields = std::vector<std::pair<std::string, std::string>>;
 
 struct ClientRequest {
   Method method = Method::get;
-  /// Absolute, http or https, with everything that needs an escape escaped. Sent as it stands.
+  /// An absolute http or https URL, already escaped; it is sent as it stands.
   std::string url;
   /// Host, Content-Length and Connection are added; nothing else is.
   HeaderFields headers;
-  /// Sent for put, post and patch, also when empty. Not copied: its parts may not change until the
-  /// task ends.
+  /// The body is sent for put, post and patch, also when empty. Not copied: its parts may not
+  /// change until the task ends.
   BytesChain body;
   std::size_t response_bytes_max = kClientResponseBytesMax;
-  /// From the call to the last byte of the answer, waiting for a connection included.
+  /// The time allowed from the call to the last byte of the answer, waiting for a connection
+  /// included.
   Duration timeout = kClientTimeout;
   Duration connect_timeout = kClientConnectTimeout;
   /// Whether a configured proxy is used; metadata services are link-local and need a direct way.
@@ -61,7 +64,7 @@ struct ClientRequest {
 
 struct ClientResponse {
   int status = 0;
-  /// Names in lower case, in the order of arrival.
+  /// The header fields in order of arrival, with names in lower case.
   HeaderFields headers;
   SharedBytes body;
 

@@ -39,7 +39,7 @@ class FakeClient final : public Client {
     co_return fail(ErrorCode::internal, "no answer in the script");
   }
 
-  /// Header names in lower case.
+  /// Makes a response; header names must be in lower case.
   static ClientResponse response(int status, std::string_view body = "",
                                  HeaderFields headers = {}) {
     return {.status = status,
@@ -50,9 +50,8 @@ class FakeClient final : public Client {
     queued_.push_back(response(status, body, std::move(headers)));
   }
   void answer_error(ErrorCode code) { queued_.push_back(fail(code, "scripted")); }
-  std::size_t answers_left() const { return queued_.size(); }
 
-  /// The value of a header field of request `i`, whatever the case of its name; "none".
+  /// The value of a header field of request `i`, whatever the case of its name, or "none".
   std::string sent_header(std::size_t i, std::string_view wanted) const {
     for (const auto& [name, value] : requests.at(i).headers)
       if (std::ranges::equal(name, wanted, [](unsigned char a, unsigned char b) {
@@ -67,7 +66,7 @@ class FakeClient final : public Client {
 
   std::vector<ClientRequest> requests;
   Handler handler;
-  /// Before each answer.
+  /// The pause before each answer.
   Duration delay = 1ms;
 
  private:

@@ -7,7 +7,7 @@
 namespace weir::http {
 namespace {
 
-TEST(JsonFields, FindsScalarsByTheirPath) {
+TEST(JsonFields, finds_scalars_by_their_path) {
   auto fields = JsonFields::parse(
       R"({"a":{"b":"x\n\u00e9"},"list":[{"n":1},{"n":18446744073709551615}],"t":true,"z":null})");
   ASSERT_TRUE(fields) << describe(fields.error());
@@ -20,7 +20,7 @@ TEST(JsonFields, FindsScalarsByTheirPath) {
   EXPECT_EQ(fields->text("no.such"), "");
 }
 
-TEST(JsonFields, RefusesWhatIsNotJsonWithoutRepeatingIt) {
+TEST(JsonFields, refuses_what_is_not_json_without_repeating_it) {
   for (const char* text : {"", "{", "hunter2", "{\"secret\":\"hunter2\"", "[1,]"}) {
     auto fields = JsonFields::parse(text);
     ASSERT_FALSE(fields) << text;
@@ -29,7 +29,7 @@ TEST(JsonFields, RefusesWhatIsNotJsonWithoutRepeatingIt) {
   }
 }
 
-TEST(JsonFields, IsBounded) {
+TEST(JsonFields, is_bounded) {
   EXPECT_EQ(JsonFields::parse(std::string(1'000, '[') + std::string(1'000, ']')).error().code,
             ErrorCode::corrupt);
   std::string many = "[1";
@@ -39,7 +39,7 @@ TEST(JsonFields, IsBounded) {
             ErrorCode::too_large);
 }
 
-TEST(JsonFields, QuotesText) { EXPECT_EQ(json_quote("a\"b\n"), R"("a\"b\n")"); }
+TEST(JsonFields, quotes_text) { EXPECT_EQ(json_quote("a\"b\n"), R"("a\"b\n")"); }
 
 }  // namespace
 }  // namespace weir::http

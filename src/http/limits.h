@@ -10,31 +10,31 @@ namespace weir::http {
 
 struct ServerLimits {
   std::size_t connections_max = 64;
-  /// Request line and header fields together.
+  /// The size limit of request line and header fields together.
   std::size_t header_bytes_max = 8u << 10;
   std::size_t body_bytes_max = 64u << 10;
-  /// Requests on one connection; then it is closed.
+  /// A connection is closed after this many requests.
   std::size_t requests_max = 10'000;
-  /// From the first byte of a request to its last.
+  /// The time allowed from the first byte of a request to its last.
   Duration receive_timeout = 10s;
-  /// From accepting a connection to its first whole request.
+  /// The time allowed from accepting a connection to its first whole request.
   Duration first_request_timeout = 5s;
-  /// Between two requests.
+  /// The time allowed between two requests.
   Duration idle_timeout = 60s;
-  /// For the peer to take an answer.
+  /// The time allowed for the peer to take an answer.
   Duration send_timeout = 30s;
 };
 
-/// Read from a socket at once.
+/// How many bytes are read from a socket at once.
 inline constexpr std::size_t kReadBytes = 4096;
 /// Pause after the process ran out of descriptors.
 inline constexpr Duration kAcceptPause = 100ms;
 
-/// Client: what a request gets that names nothing else.
+/// The client's defaults, for requests that set no limits of their own.
 inline constexpr std::size_t kClientResponseBytesMax = std::size_t{1} << 20;
 inline constexpr Duration kClientTimeout = 30s;
 inline constexpr Duration kClientConnectTimeout = 3s;
-/// Header fields of one answer together.
+/// The size limit of all header fields of one answer together.
 inline constexpr std::size_t kClientHeaderBytesMax = std::size_t{64} << 10;
 
 /// XML: a list page of 1,000 objects with long names is about 2 MiB and 10,000 elements.

@@ -1,4 +1,6 @@
 // HTTP requests and responses as plain values.
+//
+// Tests: request_parser_test.cc, server_test.cc.
 #pragma once
 
 #include <string>
@@ -9,13 +11,13 @@
 namespace weir::http {
 
 struct Request {
-  /// "GET", as it was sent.
+  /// The method as it was sent, such as "GET".
   std::string method;
   /// The target without its query: "/metrics".
   std::string path;
   /// What stands after '?', undecoded.
   std::string query;
-  /// Names in lower case, in the order of arrival.
+  /// The header fields in order of arrival, with names in lower case.
   std::vector<std::pair<std::string, std::string>> headers;
   std::string body;
   bool keep_alive = true;
@@ -33,7 +35,7 @@ struct Response {
   std::vector<std::pair<std::string, std::string>> headers = {};
 };
 
-/// "Not Found" for 404; "Unknown" for a status that this server does not use.
+/// Returns "Not Found" for 404; "Unknown" for a status that this server does not use.
 std::string_view reason_of(int status);
 
 /// Status line and header fields of `response`, with the empty line at the end.

@@ -26,11 +26,12 @@ class RequestParser {
   /// Takes all of `bytes`; what follows the end of a request is kept for the next one. `bytes` must
   /// be empty while a complete request has not been taken.
   State feed(Bytes bytes);
-  /// The complete request. Parsing goes on with `feed`, also of nothing: requests may be pipelined.
+  /// Takes the complete request. Requests may be pipelined, so call `feed` again, even with no
+  /// bytes.
   Request take();
   /// Whether a request has begun to arrive.
   bool has_begun() const;
-  /// After State::failed: 400, 413, 431 or 505.
+  /// The status to answer with after State::failed: 400, 413, 431 or 505.
   int error_status() const { return error_status_; }
 
  private:

@@ -45,12 +45,12 @@ std::vector<Request> parse_in_pieces(std::string_view text, std::size_t size) {
   return requests;
 }
 
-TEST(RequestParser, UnderstandsRequestsInPiecesOfAnySize) {
+TEST(RequestParser, understands_requests_in_pieces_of_any_size) {
   for (std::size_t size = 1; size <= kTwoRequests.size(); ++size)
     expect_both(parse_in_pieces(kTwoRequests, size));
 }
 
-TEST(RequestParser, JoinsChunkedBodies) {
+TEST(RequestParser, joins_chunked_bodies) {
   for (std::size_t size : {1u, 3u, 1000u}) {
     std::vector<Request> requests = parse_in_pieces(
         "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n"
@@ -61,7 +61,7 @@ TEST(RequestParser, JoinsChunkedBodies) {
   }
 }
 
-TEST(RequestParser, TakesTheTargetsThatProxiesAreSent) {
+TEST(RequestParser, takes_the_targets_that_proxies_are_sent) {
   const auto path_of = [](const std::string& target) {
     RequestParser parser{ServerLimits{}};
     EXPECT_EQ(parser.feed(as_bytes("GET " + target + " HTTP/1.1\r\nHost: h\r\n\r\n")),
@@ -76,7 +76,7 @@ TEST(RequestParser, TakesTheTargetsThatProxiesAreSent) {
   EXPECT_EQ(path_of("/to?u=http://h/x"), "/to|u=http://h/x");
 }
 
-TEST(RequestParser, KnowsWhetherARequestHasBegun) {
+TEST(RequestParser, knows_whether_a_request_has_begun) {
   RequestParser parser{ServerLimits{}};
   EXPECT_FALSE(parser.has_begun());
   EXPECT_EQ(parser.feed(as_bytes("G")), State::need_more);
@@ -91,7 +91,7 @@ int status_after(std::string_view text, std::size_t piece = 1 << 20) {
   return 0;
 }
 
-TEST(RequestParser, RefusesWhatIsTooLargeOrNotHttp) {
+TEST(RequestParser, refuses_what_is_too_large_or_not_http) {
   std::string long_header = "GET / HTTP/1.1\r\nX: " + std::string(1000, 'x') + "\r\n\r\n";
   std::string endless = "GET /" + std::string(10'000, 'y');
   for (std::size_t piece : {1u, 7u, 100'000u}) {

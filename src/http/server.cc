@@ -73,8 +73,8 @@ rt::Task<void> Server::accept_all() {
   }
 }
 
-/// Ends the connection that has waited longest for its peer. Without a first request before all
-/// others: a peer that has asked before is a scraper rather than an attacker.
+/// Ends the connection that has waited longest for its peer. Those without a first request go
+/// first: a peer that has asked before is a scraper rather than an attacker.
 bool Server::make_room(const Connection& newcomer) {
   Connection* victim = nullptr;
   for (Connection& connection : connections_) {
@@ -167,7 +167,7 @@ rt::Task<bool> Server::send(Connection& connection, const Response& response, bo
 rt::Task<void> Server::watch(Connection& connection) {
   while (!connection.ended) {
     if (!connection.deadline) {
-      // Named reason: `set_deadline` or the end of the connection follows for certain.
+      // Without a deadline: `set_deadline` or the end of the connection follows for certain.
       co_await connection.changed.wait();
     } else if (loop_.now() < *connection.deadline) {
       co_await connection.changed.wait_until(*connection.deadline);

@@ -8,7 +8,7 @@
 // peers are theirs: they end their connection and leave no log line but at level debug.
 //
 // Owned by `app`; the handler, the logger and the loop must outlive it. `stop` must have ended
-// before it dies.
+// before it is destroyed.
 #pragma once
 
 #include <list>

@@ -36,7 +36,7 @@ struct Peer {
 struct Script {
   std::vector<std::string> pieces;
   Duration pause = 1ms;
-  /// Reads nothing for so long, first.
+  /// The peer waits this long before it reads.
   Duration reads_after = 0ms;
 };
 
@@ -105,7 +105,7 @@ std::size_t count(std::string_view text, std::string_view part) {
   return n;
 }
 
-TEST_F(ServerTest, AnswersSeveralRequestsOnOneConnectionInOrder) {
+TEST_F(ServerTest, answers_several_requests_on_one_connection_in_order) {
   start();
   Peer peer = talk({.pieces = {"GET /a HTTP/1.1\r\nHost: h\r\n\r\nPOST /b HTTP/1.1\r\n",
                                "Content-Length: 2\r\n\r\nhi", "GET /c HTTP/1.1\r\n\r\n"}});
@@ -114,21 +114,21 @@ TEST_F(ServerTest, AnswersSeveralRequestsOnOneConnectionInOrder) {
   EXPECT_LT(peer.received.find("POST /b hi"), peer.received.find("GET /c "));
 }
 
-TEST_F(ServerTest, ClosesAfterARequestThatAsksForIt) {
+TEST_F(ServerTest, closes_after_a_request_that_asks_for_it) {
   start();
   Peer peer = talk({.pieces = {"GET /a HTTP/1.1\r\nConnection: close\r\n\r\n"}}, 5s);
   EXPECT_TRUE(peer.ended);
   EXPECT_NE(peer.received.find("Connection: close"), std::string::npos);
 }
 
-TEST_F(ServerTest, LeavesTheBodyOfAnAnswerToHeadOut) {
+TEST_F(ServerTest, leaves_the_body_of_an_answer_to_head_out) {
   start();
   Peer peer = talk({.pieces = {"HEAD /a HTTP/1.0\r\n\r\n"}});
   EXPECT_NE(peer.received.find("Content-Length: 8\r\n"), std::string::npos) << peer.received;
   EXPECT_TRUE(peer.received.ends_with("\r\n\r\n"));
 }
 
-TEST_F(ServerTest, AnswersRubbishOnceAndCloses) {
+TEST_F(ServerTest, answers_rubbish_once_and_closes) {
   start();
   Peer peer = talk({.pieces = {"\x16\x03\x01rubbish\r\n\r\n", "GET / HTTP/1.1\r\n\r\n"}}, 5s);
   EXPECT_TRUE(peer.ended);
@@ -136,7 +136,7 @@ TEST_F(ServerTest, AnswersRubbishOnceAndCloses) {
   EXPECT_EQ(handler_.calls, 0);
 }
 
-TEST_F(ServerTest, ClosesOnAPeerThatNeverFinishesARequest) {
+TEST_F(ServerTest, closes_on_a_peer_that_never_finishes_a_request) {
   start({.receive_timeout = 10s, .idle_timeout = 60s});
   std::vector<std::string> slow(100, "X: y\r\n");
   slow.front() = "GET / HTTP/1.1\r\n";
@@ -147,7 +147,7 @@ TEST_F(ServerTest, ClosesOnAPeerThatNeverFinishesARequest) {
   EXPECT_EQ(server_->connections(), 0u);
 }
 
-TEST_F(ServerTest, ClosesAnIdleConnection) {
+TEST_F(ServerTest, closes_an_idle_connection) {
   start({.idle_timeout = 60s});
   Peer peer = talk({.pieces = {"GET / HTTP/1.1\r\n\r\n"}});
   EXPECT_TRUE(peer.ended);
@@ -155,7 +155,7 @@ TEST_F(ServerTest, ClosesAnIdleConnection) {
   EXPECT_LE(peer.ended_after, 62s);
 }
 
-TEST_F(ServerTest, GivesUpOnAPeerThatDoesNotRead) {
+TEST_F(ServerTest, gives_up_on_a_peer_that_does_not_read) {
   start({.send_timeout = 30s});
   std::string many;
   for (int i = 0; i < 20; ++i) many += "GET /large HTTP/1.1\r\n\r\n";
@@ -165,7 +165,7 @@ TEST_F(ServerTest, GivesUpOnAPeerThatDoesNotRead) {
   world_.run_for(100s);
 }
 
-TEST_F(ServerTest, AnswersAHealthCheckBesideAnyNumberOfHalfOpenConnections) {
+TEST_F(ServerTest, answers_a_health_check_beside_any_number_of_half_open_connections) {
   start();
   std::vector<Peer> half_open(1'500);
   for (std::size_t i = 0; i < half_open.size(); ++i) {
@@ -183,7 +183,7 @@ TEST_F(ServerTest, AnswersAHealthCheckBesideAnyNumberOfHalfOpenConnections) {
   world_.run_for(300s);
 }
 
-TEST_F(ServerTest, AnIdleConnectionGivesWayToANewOneAndABusyOneDoesNot) {
+TEST_F(ServerTest, an_idle_connection_gives_way_to_a_new_one_and_a_busy_one_does_not) {
   start({.connections_max = 2});
   handler_.pause_on = "/slow";
   handler_.loop = &server_node_.loop();
@@ -200,7 +200,7 @@ TEST_F(ServerTest, AnIdleConnectionGivesWayToANewOneAndABusyOneDoesNot) {
   EXPECT_NE(busy.received.find("GET /slow"), std::string::npos) << busy.received;
 }
 
-TEST_F(ServerTest, TurnsConnectionsAwayWhenAllOthersAreBeingAnswered) {
+TEST_F(ServerTest, turns_connections_away_when_all_others_are_being_answered) {
   start({.connections_max = 2});
   handler_.pause_on = "/slow";
   handler_.loop = &server_node_.loop();
@@ -216,7 +216,7 @@ TEST_F(ServerTest, TurnsConnectionsAwayWhenAllOthersAreBeingAnswered) {
   world_.run_for(100s);
 }
 
-TEST_F(ServerTest, StoppingEndsConnectionsThatWait) {
+TEST_F(ServerTest, stopping_ends_connections_that_wait) {
   start();
   Peer peer;
   client_.spawn(play(client_, {.pieces = {"GET /a HTTP/1.1\r\n"}}, peer));

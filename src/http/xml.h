@@ -22,13 +22,13 @@ struct XmlElement {
 
   /// The first child of that name; null if there is none.
   const XmlElement* child(std::string_view child_name) const;
-  /// Its text; empty if there is none. `path` may lead further down: "Owner/ID".
+  /// The text of a child, or "" if there is none. `path` may lead further down: "Owner/ID".
   std::string_view child_text(std::string_view path) const;
 };
 
-/// The root element. Errors: corrupt; too_large over http/limits.h.
+/// Parses a document and returns the root element. Errors: corrupt; too_large over http/limits.h.
 Result<XmlElement> parse_xml(std::string_view text);
-/// `text` as it stands between two tags.
+/// Escapes `text` for use between two tags.
 std::string xml_escape(std::string_view text);
 
 }  // namespace weir::http

@@ -13,7 +13,7 @@ XmlElement parsed(std::string_view text) {
   return root.value_or(XmlElement{});
 }
 
-TEST(Xml, ReadsElementsAndTextsWithoutNamespacesAndAttributes) {
+TEST(Xml, reads_elements_and_texts_without_namespaces_and_attributes) {
   XmlElement root = parsed(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
       "<ListResult xmlns=\"http://s3\" xmlns:x=\"y\">\n <Contents a=\"b\"><x:Key>one</x:Key>"
@@ -27,24 +27,24 @@ TEST(Xml, ReadsElementsAndTextsWithoutNamespacesAndAttributes) {
   EXPECT_EQ(root.child("Nothing"), nullptr);
 }
 
-TEST(Xml, ResolvesEntitiesAndSections) {
+TEST(Xml, resolves_entities_and_sections) {
   XmlElement root =
       parsed("<R><K>a&amp;b&lt;c&gt;&quot;&apos;&#x2F;&#233;</K><D><![CDATA[<&>]]></D></R>");
   EXPECT_EQ(root.child_text("K"), "a&b<c>\"'/\xc3\xa9");
   EXPECT_EQ(root.child_text("D"), "<&>");
 }
 
-TEST(Xml, KeepsTheSpacesOfAName) {
+TEST(Xml, keeps_the_spaces_of_a_name) {
   EXPECT_EQ(parsed("<R><K> a b </K><S> </S></R>").child_text("K"), " a b ");
   EXPECT_EQ(parsed("<R><K> a b </K><S> </S></R>").child_text("S"), " ");
 }
 
-TEST(Xml, EscapedTextComesBack) {
+TEST(Xml, escaped_text_comes_back) {
   std::string text = "a&b<c>\"'\r\n\xc3\xa9";
   EXPECT_EQ(parsed("<R>" + xml_escape(text) + "</R>").text, text);
 }
 
-TEST(Xml, RefusesWhatIsNotXml) {
+TEST(Xml, refuses_what_is_not_xml) {
   for (const char* text : {"", "hello", "<a>", "<a></b>", "{\"a\":1}", "<a", "<!DOCTYPE x"}) {
     auto root = parse_xml(text);
     ASSERT_FALSE(root) << text;
@@ -52,12 +52,12 @@ TEST(Xml, RefusesWhatIsNotXml) {
   }
 }
 
-TEST(Xml, AnEntityOfADocumentTypeIsNotExpanded) {
+TEST(Xml, an_entity_of_a_document_type_is_not_expanded) {
   auto root = parse_xml("<!DOCTYPE r [<!ENTITY e \"boom\">]><r>&e;</r>");
   EXPECT_TRUE(!root || root->text == "&e;");
 }
 
-TEST(Xml, LimitsDepthAndNumber) {
+TEST(Xml, limits_depth_and_number) {
   std::string deep;
   for (std::size_t i = 0; i <= kXmlDepthMax; ++i) deep += "<a>";
   for (std::size_t i = 0; i <= kXmlDepthMax; ++i) deep += "</a>";

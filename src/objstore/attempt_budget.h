@@ -3,6 +3,8 @@
 // Every request earns a token, an extra one costs `cost`. After a burst of `tokens_max / cost`
 // there is at most one extra request for `cost` ordinary ones, so a store in trouble is not asked
 // several times as often as a healthy one. Used on one loop.
+//
+// Tests: decorators_test.cc.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +20,7 @@ class AttemptBudget {
   explicit AttemptBudget(Law law) : law_(law), tokens_(law.tokens_max) {}
 
   void earn() { tokens_ = std::min(tokens_ + 1, law_.tokens_max); }
-  /// False if there is not enough; then nothing was spent.
+  /// Pays for one extra request. Returns false, and spends nothing, if the tokens do not suffice.
   bool spend() {
     if (tokens_ < law_.cost) return false;
     tokens_ -= law_.cost;

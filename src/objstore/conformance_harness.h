@@ -28,7 +28,7 @@ class TaskRunner {
  public:
   virtual ~TaskRunner() = default;
   virtual rt::Loop& loop() = 0;
-  /// Runs them beside each other until all have ended.
+  /// Runs the tasks concurrently until all have ended.
   virtual void run(std::vector<rt::Task<void>> tasks) = 0;
 };
 
@@ -79,7 +79,7 @@ T run_one(TaskRunner& runner, rt::Task<T> task) {
   return std::move(*result);
 }
 
-/// Runs tasks beside each other; the results are in their order.
+/// Runs tasks concurrently; the results are in their order.
 template <class T>
 std::vector<T> run_all(TaskRunner& runner, std::vector<rt::Task<T>> tasks) {
   std::vector<std::optional<T>> results(tasks.size());

@@ -2,7 +2,7 @@
 // program, in one source file of it:
 //
 //   INSTANTIATE_TEST_SUITE_P(Memory, ObjectStoreConformance,
-//   testing::Values(&make_memory_harness));
+//                            testing::Values(&make_memory_harness));
 #pragma once
 
 #include <algorithm>
@@ -60,25 +60,35 @@ class ObjectStoreConformance : public testing::TestWithParam<StoreHarnessMaker> 
   std::unique_ptr<StoreHarness> harness_;
 };
 
-TEST_P(ObjectStoreConformance, GivesBackWhatWasPutOnEveryClient) {
+TEST_P(ObjectStoreConformance, gives_back_what_was_put_on_every_client) {
   put("data/00/a", "hello");
   EXPECT_EQ(get("data/00/a"), "hello");
   EXPECT_EQ(get("data/00/a", 7), "hello");
 }
 
-TEST_P(ObjectStoreConformance, PutReplaces) {
+TEST_P(ObjectStoreConformance, an_answer_belongs_to_the_caller_alone) {
+  put("a", "hello");
+  for (const auto& answer : {run(store().get("a")), run(store().get_range("a", 1, 3))}) {
+    ASSERT_TRUE(answer);
+    EXPECT_FALSE(as_text(answer->view()).contains('x'));
+    std::ranges::fill(answer->mutable_view(), std::byte{'x'});
+  }
+  EXPECT_EQ(get("a"), "hello");
+}
+
+TEST_P(ObjectStoreConformance, put_replaces) {
   put("a", "one");
   put("a", "three");
   EXPECT_EQ(get("a"), "three");
 }
 
-TEST_P(ObjectStoreConformance, AnAbsentObjectIsNotFound) {
+TEST_P(ObjectStoreConformance, an_absent_object_is_not_found) {
   EXPECT_EQ(code(store().get("no/such")), ErrorCode::not_found);
   EXPECT_EQ(code(store().get_range("no/such", 0, 1)), ErrorCode::not_found);
   EXPECT_EQ(code(store().head("no/such")), ErrorCode::not_found);
 }
 
-TEST_P(ObjectStoreConformance, KeepsEmptyObjects) {
+TEST_P(ObjectStoreConformance, keeps_empty_objects) {
   put("empty", "");
   EXPECT_EQ(get("empty"), "");
   auto info = run(store().head("empty"));
@@ -86,7 +96,7 @@ TEST_P(ObjectStoreConformance, KeepsEmptyObjects) {
   EXPECT_EQ(info->size, 0u);
 }
 
-TEST_P(ObjectStoreConformance, JoinsTheManyPartsOfABody) {
+TEST_P(ObjectStoreConformance, joins_the_many_parts_of_a_body) {
   BytesChain chain;
   std::string whole;
   for (int i = 0; i < 3'000; ++i) {
@@ -98,14 +108,14 @@ TEST_P(ObjectStoreConformance, JoinsTheManyPartsOfABody) {
   EXPECT_EQ(get("parts"), whole);
 }
 
-TEST_P(ObjectStoreConformance, TheBodyMayChangeOnceThePutHasEnded) {
+TEST_P(ObjectStoreConformance, the_body_may_change_once_the_put_has_ended) {
   SharedBytes bytes = SharedBytes::copy_of(as_bytes("before"));
   ASSERT_TRUE(run(store().put("a", BytesChain(bytes))));
   bytes.mutable_view()[0] = std::byte{'X'};
   EXPECT_EQ(get("a"), "before");
 }
 
-TEST_P(ObjectStoreConformance, ReadsRangesExactly) {
+TEST_P(ObjectStoreConformance, reads_ranges_exactly) {
   put("r", "0123456789");
   auto range = [&](std::uint64_t offset, std::uint64_t length) {
     auto bytes = run(store().get_range("r", offset, length));
@@ -122,7 +132,7 @@ TEST_P(ObjectStoreConformance, ReadsRangesExactly) {
   EXPECT_EQ(range(~std::uint64_t{0}, 2), refused);
 }
 
-TEST_P(ObjectStoreConformance, HeadTellsSizeAndTheEtagThatTheCreateTold) {
+TEST_P(ObjectStoreConformance, head_tells_size_and_the_etag_that_the_create_told) {
   std::string etag = create("h", "12345");
   auto info = run(store(3).head("h"));
   ASSERT_TRUE(info);
@@ -131,14 +141,14 @@ TEST_P(ObjectStoreConformance, HeadTellsSizeAndTheEtagThatTheCreateTold) {
   EXPECT_EQ(info->etag, etag);
 }
 
-TEST_P(ObjectStoreConformance, PutIfAbsentCreatesOnce) {
+TEST_P(ObjectStoreConformance, put_if_absent_creates_once) {
   ASSERT_TRUE(run(store().put_if_absent("log/0/1", chain_of("first"))));
   EXPECT_EQ(code(store(1).put_if_absent("log/0/1", chain_of("second"))), ErrorCode::already_exists);
   EXPECT_EQ(code(store(0).put_if_absent("log/0/1", chain_of("first"))), ErrorCode::already_exists);
   EXPECT_EQ(get("log/0/1"), "first");
 }
 
-TEST_P(ObjectStoreConformance, OfSixteenRacingCreatorsOneWins) {
+TEST_P(ObjectStoreConformance, of_sixteen_racing_creators_one_wins) {
   for (int round = 0; round < 40; ++round) {
     std::string name = "race/" + std::to_string(round);
     std::vector<rt::Task<Result<std::string>>> tasks;
@@ -158,7 +168,7 @@ TEST_P(ObjectStoreConformance, OfSixteenRacingCreatorsOneWins) {
   }
 }
 
-TEST_P(ObjectStoreConformance, PutIfMatchReplacesOnlyTheNamedVersion) {
+TEST_P(ObjectStoreConformance, put_if_match_replaces_only_the_named_version) {
   std::string first = create("f", "one");
   auto second = run(store(1).put_if_match("f", chain_of("two"), first));
   ASSERT_TRUE(second) << describe(second.error());
@@ -170,7 +180,7 @@ TEST_P(ObjectStoreConformance, PutIfMatchReplacesOnlyTheNamedVersion) {
   EXPECT_EQ(get("f"), "three");
 }
 
-TEST_P(ObjectStoreConformance, OfSixteenRacingReplacersOneWins) {
+TEST_P(ObjectStoreConformance, of_sixteen_racing_replacers_one_wins) {
   std::string etag = create("cas", "start");
   for (int round = 0; round < 20; ++round) {
     std::vector<rt::Task<Result<std::string>>> tasks;
@@ -191,7 +201,7 @@ TEST_P(ObjectStoreConformance, OfSixteenRacingReplacersOneWins) {
   }
 }
 
-TEST_P(ObjectStoreConformance, ListsByPrefixOnly) {
+TEST_P(ObjectStoreConformance, lists_by_prefix_only) {
   for (const char* name : {"data/00/a", "data/00/b", "data/01/a", "dat", "data2/x", "snapshot/1"})
     put(name, "x");
   using Names = std::set<std::string>;
@@ -204,7 +214,7 @@ TEST_P(ObjectStoreConformance, ListsByPrefixOnly) {
   EXPECT_EQ(list("").size(), 6u);
 }
 
-TEST_P(ObjectStoreConformance, AListedObjectHasItsSize) {
+TEST_P(ObjectStoreConformance, a_listed_object_has_its_size) {
   put("s/one", "12345");
   auto page = run(store(1).list("s/", ""));
   ASSERT_TRUE(page);
@@ -212,7 +222,7 @@ TEST_P(ObjectStoreConformance, AListedObjectHasItsSize) {
   EXPECT_EQ(page->objects[0].size, 5u);
 }
 
-TEST_P(ObjectStoreConformance, PagesHoldEachObjectOnce) {
+TEST_P(ObjectStoreConformance, pages_hold_each_object_once) {
   std::set<std::string> names;
   std::vector<rt::Task<Result<std::string>>> tasks;
   for (int i = 0; i < 2'300; ++i) {
@@ -224,7 +234,7 @@ TEST_P(ObjectStoreConformance, PagesHoldEachObjectOnce) {
   EXPECT_EQ(list("page/"), names);
 }
 
-TEST_P(ObjectStoreConformance, ADeletionDuringAListingHidesNothingElse) {
+TEST_P(ObjectStoreConformance, a_deletion_during_a_listing_hides_nothing_else) {
   std::vector<rt::Task<Result<std::string>>> tasks;
   for (int i = 0; i < 1'500; ++i)
     tasks.push_back(store().put("d/" + std::to_string(10'000 + i), chain_of("x")));
@@ -249,7 +259,7 @@ TEST_P(ObjectStoreConformance, ADeletionDuringAListingHidesNothingElse) {
   EXPECT_EQ(seen.size(), 1'500u);
 }
 
-TEST_P(ObjectStoreConformance, DeletesManyAndAbsentOnesAreNoFailure) {
+TEST_P(ObjectStoreConformance, deletes_many_and_absent_ones_are_no_failure) {
   std::vector<std::string> names;
   for (int i = 0; i < 50; ++i) {
     names.push_back("del/" + std::to_string(i));
@@ -263,7 +273,7 @@ TEST_P(ObjectStoreConformance, DeletesManyAndAbsentOnesAreNoFailure) {
   EXPECT_EQ(code(store().get("del/0")), ErrorCode::not_found);
 }
 
-TEST_P(ObjectStoreConformance, AFailedDeletionIsNamedAndTheOthersAreDone) {
+TEST_P(ObjectStoreConformance, a_failed_deletion_is_named_and_the_others_are_done) {
   put("ok", "x");
   auto failures = run(store().remove({"bad//name", "ok"}));
   ASSERT_TRUE(failures);
@@ -272,14 +282,14 @@ TEST_P(ObjectStoreConformance, AFailedDeletionIsNamedAndTheOthersAreDone) {
   EXPECT_EQ(code(store().get("ok")), ErrorCode::not_found);
 }
 
-TEST_P(ObjectStoreConformance, ADeletedNameCanBeCreatedAgain) {
+TEST_P(ObjectStoreConformance, a_deleted_name_can_be_created_again) {
   ASSERT_TRUE(run(store().put_if_absent("again", chain_of("one"))));
   ASSERT_TRUE(run(store().remove({"again"})));
   ASSERT_TRUE(run(store().put_if_absent("again", chain_of("two"))));
   EXPECT_EQ(get("again"), "two");
 }
 
-TEST_P(ObjectStoreConformance, TakesStrangeNames) {
+TEST_P(ObjectStoreConformance, takes_strange_names) {
   std::set<std::string> names = {"with space",
                                  "a%2Fb",
                                  "per%cent",
@@ -308,7 +318,7 @@ TEST_P(ObjectStoreConformance, TakesStrangeNames) {
   EXPECT_TRUE(list("").empty());
 }
 
-TEST_P(ObjectStoreConformance, RefusesNamesThatCouldLeaveTheirPlace) {
+TEST_P(ObjectStoreConformance, refuses_names_that_could_leave_their_place) {
   for (const char* name : {"", "/a", "a/", "a//b", "..", "../a", "a/../b", ".", "a/./b", "a\nb",
                            "a\x7f", "\xff", "a\xc0\xaf"}) {
     EXPECT_EQ(code(store().put(name, chain_of("x"))), ErrorCode::invalid_argument) << name;
@@ -318,7 +328,7 @@ TEST_P(ObjectStoreConformance, RefusesNamesThatCouldLeaveTheirPlace) {
             ErrorCode::invalid_argument);
 }
 
-TEST_P(ObjectStoreConformance, KeepsBigBodies) {
+TEST_P(ObjectStoreConformance, keeps_big_bodies) {
   std::string body = pattern_bytes(20'000'003, 42);
   BytesChain chain;
   Bytes whole = as_bytes(body);
@@ -338,7 +348,7 @@ TEST_P(ObjectStoreConformance, KeepsBigBodies) {
   EXPECT_EQ(info->etag, *etag);
 }
 
-TEST_P(ObjectStoreConformance, AReaderSeesOldOrNewButNothingBetween) {
+TEST_P(ObjectStoreConformance, a_reader_sees_old_or_new_but_nothing_between) {
   std::string old_body(300'000, 'o');
   std::string new_body(500'000, 'n');
   put("swap", old_body);

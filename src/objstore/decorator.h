@@ -10,6 +10,8 @@
 // Decorator<It>;`.
 //
 // The inner store is borrowed and outlives the decorator.
+//
+// Tests: decorators_test.cc.
 #pragma once
 
 #include "objstore/request.h"

@@ -27,20 +27,20 @@ class DecoratorTest : public testing::Test {
   FaultStore faults_{memory_, runner_.loop(), runner_.node().random()};
 };
 
-TEST_F(DecoratorTest, ARefusedWriteIsNotApplied) {
+TEST_F(DecoratorTest, a_refused_write_is_not_applied) {
   faults_.fail_next(FaultStore::Fault::refused);
   EXPECT_EQ(run(faults_.put_if_absent("a", chain_of("x"))).error().code, ErrorCode::unavailable);
   EXPECT_EQ(run(memory_.get("a")).error().code, ErrorCode::not_found);
 }
 
-TEST_F(DecoratorTest, ALostAnswerIsUnclearAndTheWriteIsApplied) {
+TEST_F(DecoratorTest, a_lost_answer_is_unclear_and_the_write_is_applied) {
   faults_.fail_next(FaultStore::Fault::lost);
   EXPECT_EQ(run(faults_.put_if_absent("a", chain_of("x"))).error().code,
             ErrorCode::unknown_outcome);
   EXPECT_TRUE(run(memory_.get("a")));
 }
 
-TEST_F(DecoratorTest, ALateWriteIsAppliedAfterItsTimeOutWithTheBytesOfThen) {
+TEST_F(DecoratorTest, a_late_write_is_applied_after_its_time_out_with_the_bytes_of_then) {
   faults_.fail_next(FaultStore::Fault::late);
   SharedBytes bytes = SharedBytes::copy_of(as_bytes("before"));
   EXPECT_EQ(run(faults_.put_if_absent("a", BytesChain(bytes))).error().code, ErrorCode::timed_out);
@@ -50,7 +50,7 @@ TEST_F(DecoratorTest, ALateWriteIsAppliedAfterItsTimeOutWithTheBytesOfThen) {
   EXPECT_EQ(as_text(run(memory_.get("a"))->view()), "before");
 }
 
-TEST_F(DecoratorTest, ALateCreateLosesAgainstOneThatCameMeanwhile) {
+TEST_F(DecoratorTest, a_late_create_loses_against_one_that_came_meanwhile) {
   faults_.fail_next(FaultStore::Fault::late);
   EXPECT_FALSE(run(faults_.put_if_absent("a", chain_of("late"))));
   EXPECT_TRUE(run(faults_.put_if_absent("a", chain_of("early"))));
@@ -58,7 +58,7 @@ TEST_F(DecoratorTest, ALateCreateLosesAgainstOneThatCameMeanwhile) {
   EXPECT_EQ(as_text(run(memory_.get("a"))->view()), "early");
 }
 
-TEST_F(DecoratorTest, FaultsComeAsOftenAsTheLawSays) {
+TEST_F(DecoratorTest, faults_come_as_often_as_the_law_says) {
   faults_.set_law(
       {.refused_ppm = 100'000, .lost_ppm = 200'000, .late_ppm = 50'000, .late_max = 1s});
   int refused = 0, lost = 0, late = 0;
@@ -75,7 +75,7 @@ TEST_F(DecoratorTest, FaultsComeAsOftenAsTheLawSays) {
   join();
 }
 
-TEST_F(DecoratorTest, RetriesRideOutAShortOutage) {
+TEST_F(DecoratorTest, retries_ride_out_a_short_outage) {
   RetryStore retry(faults_, runner_.loop(), runner_.node().random());
   faults_.fail_next(FaultStore::Fault::refused, 3);
   EXPECT_TRUE(run(retry.put("a", chain_of("x"))));
@@ -86,7 +86,7 @@ TEST_F(DecoratorTest, RetriesRideOutAShortOutage) {
   EXPECT_EQ(run(retry.get("a")).error().code, ErrorCode::not_found) << "an answer is no fault";
 }
 
-TEST_F(DecoratorTest, RetriesNeverRepeatAConditionalWriteThatMayHaveBeenApplied) {
+TEST_F(DecoratorTest, retries_never_repeat_a_conditional_write_that_may_have_been_applied) {
   RetryStore retry(faults_, runner_.loop(), runner_.node().random());
   faults_.fail_next(FaultStore::Fault::lost);
   EXPECT_EQ(run(retry.put_if_absent("a", chain_of("x"))).error().code, ErrorCode::unknown_outcome);
@@ -95,7 +95,7 @@ TEST_F(DecoratorTest, RetriesNeverRepeatAConditionalWriteThatMayHaveBeenApplied)
   join();
 }
 
-TEST_F(DecoratorTest, AConditionalWriteThatChangedNothingIsRepeatedAFewTimes) {
+TEST_F(DecoratorTest, a_conditional_write_that_changed_nothing_is_repeated_a_few_times) {
   RetryStore retry(faults_, runner_.loop(), runner_.node().random());
   faults_.fail_next(FaultStore::Fault::refused, 2);
   EXPECT_TRUE(run(retry.put_if_absent("a", chain_of("x"))));
@@ -103,7 +103,7 @@ TEST_F(DecoratorTest, AConditionalWriteThatChangedNothingIsRepeatedAFewTimes) {
   EXPECT_EQ(run(retry.put_if_absent("b", chain_of("x"))).error().code, ErrorCode::unavailable);
 }
 
-TEST_F(DecoratorTest, NoRetryBeginsAfterTheDeadline) {
+TEST_F(DecoratorTest, no_retry_begins_after_the_deadline) {
   ScriptedStore slow(memory_, runner_.loop());
   slow.otherwise({.before = 25s, .error = ErrorCode::timed_out});
   RetryStore retry(slow, runner_.loop(), runner_.node().random());
@@ -113,7 +113,7 @@ TEST_F(DecoratorTest, NoRetryBeginsAfterTheDeadline) {
   EXPECT_EQ(slow.seen().size(), 3u);
 }
 
-TEST_F(DecoratorTest, RetriesEndAndTheBudgetBoundsTheLoadOnAStoreInTrouble) {
+TEST_F(DecoratorTest, retries_end_and_the_budget_bounds_the_load_on_a_store_in_trouble) {
   Metrics metrics;
   MetricsStore counted(faults_, metrics, runner_.loop(), "data");
   RetryStore retry(counted, runner_.loop(), runner_.node().random());
@@ -128,7 +128,7 @@ TEST_F(DecoratorTest, RetriesEndAndTheBudgetBoundsTheLoadOnAStoreInTrouble) {
   EXPECT_EQ(requests, kCalls + kRetryBudgetTokensMax / kRetryTokensPerRetry);
 }
 
-TEST_F(DecoratorTest, LatencyFollowsItsPercentilesAndTheSize) {
+TEST_F(DecoratorTest, latency_follows_its_percentiles_and_the_size) {
   rt::SeededRandom random(5);
   std::vector<Duration> drawn;
   for (int i = 0; i < 20'000; ++i)
@@ -139,7 +139,7 @@ TEST_F(DecoratorTest, LatencyFollowsItsPercentilesAndTheSize) {
   EXPECT_GT(draw_latency({1ms, 2ms}, 5'000'000, 1'000'000, random), 5s);
 }
 
-TEST_F(DecoratorTest, ALatencyStoreAnswersLaterAndTheSame) {
+TEST_F(DecoratorTest, a_latency_store_answers_later_and_the_same) {
   LatencyStore slow(memory_, runner_.loop(), runner_.node().random(), LatencyLaw::s3());
   MonoTime begin = runner_.loop().now();
   ASSERT_TRUE(run(slow.put("a", chain_of("x"))));
@@ -147,7 +147,7 @@ TEST_F(DecoratorTest, ALatencyStoreAnswersLaterAndTheSame) {
   EXPECT_GT(runner_.loop().now() - begin, 2ms);
 }
 
-TEST_F(DecoratorTest, MetricsCountRequestsOutcomesAndBytes) {
+TEST_F(DecoratorTest, metrics_count_requests_outcomes_and_bytes) {
   Metrics metrics;
   MetricsStore store(memory_, metrics, runner_.loop(), "log");
   ASSERT_TRUE(run(store.put_if_absent("a", chain_of("12345"))));

@@ -9,6 +9,8 @@
 //
 // Late writes belong to this store's scope: `join` before it ends. Used on one loop; store, loop
 // and random outlive it.
+//
+// Tests: decorators_test.cc.
 #pragma once
 
 #include "objstore/decorator.h"
@@ -18,7 +20,7 @@
 
 namespace weir::objstore {
 
-/// Per million requests.
+/// How often each fault occurs, per million requests.
 struct FaultLaw {
   std::uint32_t refused_ppm = 0;
   std::uint32_t lost_ppm = 0;
@@ -40,7 +42,7 @@ class FaultStore final : public Decorator<FaultStore> {
     next_fault_ = fault;
     next_count_ = count;
   }
-  /// Until all late writes have been applied.
+  /// Waits until all late writes have been applied.
   rt::Task<void> join() { return late_.join(); }
 
  private:

@@ -1,4 +1,6 @@
 // GateStore: requests of one class pass a RequestGate before they go on to the inner store.
+//
+// Tests: request_gate_test.cc.
 #pragma once
 
 #include <optional>
@@ -15,7 +17,7 @@ RequestClass class_of(Verb verb);
 /// Used on the gate's loop. Store and gate outlive it.
 class GateStore final : public Decorator<GateStore> {
  public:
-  /// Without a class, by `class_of`.
+  /// If no class is given, `class_of` chooses one for each request.
   GateStore(ObjectStore& inner, RequestGate& gate, std::optional<RequestClass> c)
       : Decorator(inner), gate_(gate), class_(c) {}
 

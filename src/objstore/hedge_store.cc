@@ -35,8 +35,8 @@ bool lost_condition(const Error& error) {
 
 }  // namespace
 
-/// The attempts of one request. Shared by who waits and by the attempts, since those that lose
-/// outlive the wait.
+/// The attempts of one request. Shared by the waiting caller and by the attempts, since those that
+/// lose outlive the wait.
 template <class T>
 struct HedgeStore::Race {
   explicit Race(rt::Loop& loop) : changed(loop) {}
@@ -95,7 +95,7 @@ HedgeStore::HedgeStore(ObjectStore& inner, Parts parts)
 bool HedgeStore::may_hedge(Verb verb) const {
   bool repeatable = verb == Verb::put || verb == Verb::put_if_absent || verb == Verb::get ||
                     verb == Verb::get_range;
-  return repeatable && parts_.hedge && !parts_.gate.rate() && stragglers_ < kStragglersMax;
+  return repeatable && !parts_.gate.rate() && stragglers_ < kStragglersMax;
 }
 
 template <class T>

@@ -6,17 +6,17 @@
 // counts. A budget bounds hedges to a tenth of the requests, and none is sent while the store asks
 // for less.
 //
-// What two answers to one create mean (docs/design.md, 4b): success if either is; already_exists
-// only if our other attempt certainly changed nothing, for else it may be our own object that
-// exists, and the answer is unknown_outcome.
+// What two answers to one create mean (docs/design.md, "Commit log"): success if either is;
+// already_exists only if our other attempt certainly changed nothing, for else it may be our own
+// object that exists, and the answer is unknown_outcome.
 //
 // An attempt that lost goes on until it ends: it belongs to this store's scope, so `join` before
-// the store ends, and it still reads the body that it was given. Bodies may be changed by then
-// (batches are stamped once they are committed), which is safe with drivers that tell the store
-// the checksum of a body before they send it; only such stores may be hedged. When kStragglersMax
-// such attempts are left, there are no more hedges and deadlines wait for the driver's own.
+// the store ends. It still reads the body and holds its SharedBytes meanwhile, which tells the
+// owner not to change it (object_store.h). So both attempts store the same bytes, whether or not
+// the store verifies checksums. When kStragglersMax such attempts are left, there are no more
+// hedges and deadlines wait for the driver's own.
 //
-// Used on one loop. Parts outlive it.
+// It is used on one loop, and its parts outlive it.
 #pragma once
 
 #include <memory>
@@ -41,12 +41,10 @@ class HedgeStore final : public Decorator<HedgeStore> {
     const RequestGate& gate;
     Metrics& metrics;
     std::string label;
-    /// Without: deadlines only.
-    bool hedge = true;
   };
   HedgeStore(ObjectStore& inner, Parts parts);
 
-  /// Until all attempts that lost have ended.
+  /// Waits until all attempts that lost have ended.
   rt::Task<void> join() { return attempts_.join(); }
   std::size_t stragglers() const { return stragglers_; }
 

@@ -8,7 +8,7 @@
 namespace weir::objstore {
 namespace {
 
-/// Exactly `digits` of them from the front, which are taken off.
+/// Consumes exactly `digits` digits from the front of `text`.
 std::optional<int> take_number(std::string_view& text, std::size_t digits) {
   if (text.size() < digits) return std::nullopt;
   int value = 0;
@@ -26,7 +26,7 @@ bool take(std::string_view& text, char wanted) {
   return true;
 }
 
-/// "Z", "+01:00", "-0130": minutes.
+/// Consumes a zone such as "Z", "+01:00" or "-0130" and returns its offset in minutes.
 std::optional<int> take_offset(std::string_view& text) {
   if (take(text, 'Z') || take(text, 'z')) return 0;
   bool negative = text.starts_with('-');

@@ -5,7 +5,7 @@
 namespace weir::objstore {
 namespace {
 
-TEST(IsoTime, ReadsTimesOfServices) {
+TEST(IsoTime, reads_times_of_services) {
   EXPECT_EQ(parse_iso_time("1970-01-01T00:00:00Z")->value, 0);
   EXPECT_EQ(parse_iso_time("2026-11-30T10:00:00Z")->value, 1'796'032'800'000);
   EXPECT_EQ(parse_iso_time("2026-11-30T10:00:00.123456Z")->value, 1'796'032'800'000);
@@ -14,7 +14,7 @@ TEST(IsoTime, ReadsTimesOfServices) {
   EXPECT_EQ(parse_iso_time("2024-02-29T00:00:00Z")->value, 1'709'164'800'000);
 }
 
-TEST(IsoTime, RefusesOthers) {
+TEST(IsoTime, refuses_others) {
   for (const char* text : {"", "2026", "2026-11-30", "2026-13-01T00:00:00Z", "2026-02-30T00:00:00Z",
                            "2026-11-30T24:00:00Z", "2026-11-30T10:00:00", "2026-11-30T10:00:00Zx",
                            "yesterday at noon", "-026-11-30T10:00:00Z"})

@@ -11,7 +11,7 @@ namespace {
 /// Standard normal quantile of 0.99: how many sigmas p99 lies above the median.
 constexpr double kSigmasOfP99 = 2.3263;
 
-/// In (0, 1].
+/// Draws a number in (0, 1].
 double draw_unit(rt::Random& random) {
   return (static_cast<double>(random.next() >> 11) + 1.0) / 9007199254740992.0;
 }

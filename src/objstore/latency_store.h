@@ -5,6 +5,8 @@
 // the throughput of one connection for its bytes; or, for puts, p50 and p99 by size. The wait lies
 // before the request reaches the inner store and after it, in random parts, so that requests
 // overtake each other. Store, loop and random outlive it; tasks end on the loop.
+//
+// Tests: decorators_test.cc.
 #pragma once
 
 #include <vector>
@@ -20,7 +22,7 @@ struct LatencyPoints {
   Duration p99;
 };
 
-/// Of a put of so many bytes; between two sizes by a straight line.
+/// The latency of a put of a given size; other sizes are interpolated linearly.
 struct SizedLatency {
   std::uint64_t bytes;
   LatencyPoints points;
@@ -31,12 +33,12 @@ struct LatencyLaw {
   LatencyPoints read{15ms, 80ms};    // get, get_range, head
   LatencyPoints list{40ms, 200ms};   // list, remove
   std::uint64_t bytes_per_second = 90'000'000;
-  /// Of puts, by rising size, in place of `write` and the throughput. Empty: those.
+  /// The latencies of puts by rising size. If not empty, they replace `write` and the throughput.
   std::vector<SizedLatency> write_sizes = {};
 
-  /// As published and measured for S3 standard within a region.
+  /// Latencies as published and measured for S3 standard within a region.
   static LatencyLaw s3() { return {}; }
-  /// The same by size, as the promises about latency name it.
+  /// The latencies of S3 by size of the put, as weir's latency targets assume them.
   static LatencyLaw s3_by_size() {
     return {.write = {62ms, 150ms},
             .read = {35ms, 110ms},

@@ -10,7 +10,7 @@ namespace weir::objstore {
 
 /// Amazon S3 allows 1,024 bytes; the shortest common limit.
 inline constexpr std::size_t kNameBytesMax = 1'024;
-/// Between two slashes; a file system allows 255 after escaping.
+/// The longest part of a name between two slashes; a file system allows 255 after escaping.
 inline constexpr std::size_t kNamePartBytesMax = 240;
 inline constexpr std::size_t kNamePartsMax = 16;
 inline constexpr std::size_t kObjectBytesMax = std::size_t{1} << 30;
@@ -18,17 +18,17 @@ inline constexpr std::size_t kListPageObjectsMax = 1'000;
 /// S3's DeleteObjects; drivers cut longer lists into calls of this size.
 inline constexpr std::size_t kRemoveNamesPerCallMax = 1'000;
 
-/// Retries: attempts of one call and the time after which none begins, for conditional writes and
-/// for the rest; first and greatest pause; the budget that keeps a store in trouble from being
-/// asked several times as often as usual.
+/// A call makes at most `attempts_max` attempts and begins none after `deadline`.
 struct RetryLaw {
   int attempts_max;
   Duration deadline;
 };
 inline constexpr RetryLaw kRetryConditional{3, 5s};
 inline constexpr RetryLaw kRetryOthers{6, 60s};
+/// The bound of the pause before a retry doubles from the first value to the second.
 inline constexpr Duration kRetryPauseFirst = 100ms;
 inline constexpr Duration kRetryPauseMax = 5s;
+/// This budget keeps a store in trouble from being asked several times as often as usual.
 inline constexpr int kRetryBudgetTokensMax = 100;
 inline constexpr int kRetryTokensPerRetry = 10;
 
@@ -41,35 +41,40 @@ inline constexpr std::uint64_t kAttemptBytesPerSecondMin = 1'000'000;
 /// A whole object of unknown size is given the time of one this large.
 inline constexpr std::uint64_t kAttemptGetBytesAssumed = 16'000'000;
 
-/// Hedges: how many latencies are remembered for a kind of request, how many there must be before
-/// the first hedge, how often the percentile is taken anew; no hedge sooner than this; the budget,
-/// which bounds them to a tenth of the requests; attempts nobody waits for any more.
+/// How many latencies are remembered for each kind of request, how many are needed before the first
+/// hedge, and after how many the percentile is recomputed.
 inline constexpr std::size_t kLatencySamplesMax = 256;
 inline constexpr std::size_t kLatencySamplesMin = 32;
 inline constexpr std::size_t kLatencySamplesPerUpdate = 16;
+/// No hedge is sent sooner than this.
 inline constexpr Duration kHedgeAfterMin = 5ms;
+/// This budget bounds hedges to a tenth of the requests.
 inline constexpr int kHedgeBudgetTokensMax = 100;
 inline constexpr int kHedgeTokensPerHedge = 10;
+/// How many attempts may still run although nobody waits for them.
 inline constexpr std::size_t kStragglersMax = 64;
 
-/// Requests of one class that wait for their turn, and how long they do.
+/// How many requests of one class may wait for their turn, and for how long.
 inline constexpr std::size_t kGateWaitersMax = 4'096;
 inline constexpr Duration kGateWaitMax = 10s;
-/// Rate after a store asked for less: never below, cut at most this often, forgotten after so long
-/// without a complaint; what a store's Retry-After may ask for.
+/// After a store has throttled us, the request rate is never cut below this.
 inline constexpr double kPaceRequestsPerSecondMin = 2;
+/// The rate is cut at most this often.
 inline constexpr Duration kPaceCutPause = 1s;
+/// The rate limit is lifted after this long without throttling.
 inline constexpr Duration kPaceForget = 60s;
+/// The longest pause that a store's Retry-After may ask for.
 inline constexpr Duration kPaceRetryAfterMax = 30s;
 
-/// Files with credentials: keys, profiles, tokens.
+/// The size limit of files with credentials: keys, profiles, tokens.
 inline constexpr std::size_t kCredentialFileBytesMax = std::size_t{1} << 20;
 
-/// Start-up probe: creators that race for one name, races, races that may end unclear, pages of a
-/// listing that are looked at.
+/// The start-up probe lets this many creators race for one name, in this many races.
 inline constexpr std::size_t kProbeRacers = 8;
 inline constexpr int kProbeRaces = 2;
+/// How often a step of the probe may end with an unclear outcome.
 inline constexpr int kProbeUnclearMax = 3;
+/// How many pages of a listing the probe reads.
 inline constexpr int kProbePagesMax = 10;
 
 /// File driver: how long a conditional replace waits for the lock of its directory, and how often
@@ -83,7 +88,7 @@ inline constexpr std::size_t kFileKnownDirectoriesMax = 4'096;
 /// that size are read so: below, the disk's latency outweighs the copy.
 inline constexpr std::size_t kFileDirectBytesMin = std::size_t{1} << 20;
 inline constexpr std::size_t kFileDirectReadBytesMin = std::size_t{64} << 10;
-/// Memory that such a write is copied through, and how many are kept for the next writes.
+/// The size of the buffers that direct writes are copied through, and how many are kept for reuse.
 inline constexpr std::size_t kFileStagingBytes = std::size_t{1} << 20;
 inline constexpr std::size_t kFileStagingKeptMax = 4;
 

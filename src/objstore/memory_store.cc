@@ -69,7 +69,7 @@ rt::Task<Result<std::string>> MemoryStore::put_if_match(std::string name, BytesC
 rt::Task<Result<SharedBytes>> MemoryStore::get(std::string name) {
   Result<Object> object = find(name);
   if (!object) co_return std::unexpected(std::move(object).error());
-  co_return std::move(object->body);
+  co_return SharedBytes::copy_of(object->body.view());
 }
 
 rt::Task<Result<SharedBytes>> MemoryStore::get_range(std::string name, std::uint64_t offset,
@@ -79,7 +79,8 @@ rt::Task<Result<SharedBytes>> MemoryStore::get_range(std::string name, std::uint
   std::uint64_t size = object->body.size();
   if (offset > size || length > size - offset)
     co_return fail(ErrorCode::invalid_argument, "range past the end of object " + name);
-  co_return object->body.slice(narrow<std::size_t>(offset), narrow<std::size_t>(length));
+  co_return SharedBytes::copy_of(
+      object->body.view().subspan(narrow<std::size_t>(offset), narrow<std::size_t>(length)));
 }
 
 rt::Task<Result<ObjectInfo>> MemoryStore::head(std::string name) {

@@ -6,7 +6,7 @@
 namespace weir::objstore {
 namespace {
 
-TEST(MemoryStore, AnswersOutOfSpaceWhenFullAndKeepsTheOldObject) {
+TEST(MemoryStore, answers_out_of_space_when_full_and_keeps_the_old_object) {
   SimRunner runner(1);
   MemoryStore store({.bytes_max = 10});
   ASSERT_TRUE(run_one(runner, store.put("a", chain_of("12345678"))));
@@ -18,7 +18,7 @@ TEST(MemoryStore, AnswersOutOfSpaceWhenFullAndKeepsTheOldObject) {
   EXPECT_TRUE(run_one(runner, store.put("b", chain_of("123"))));
 }
 
-TEST(NullStore, TakesEverythingAndKeepsNothing) {
+TEST(NullStore, takes_everything_and_keeps_nothing) {
   SimRunner runner(1);
   NullStore store;
   EXPECT_TRUE(run_one(runner, store.put("a", chain_of("x"))));

@@ -7,6 +7,8 @@
 //
 // It stands directly around a driver, so that what is counted is what the store was asked: retries
 // and hedges are requests. Store, metrics and clock outlive it.
+//
+// Tests: decorators_test.cc.
 #pragma once
 
 #include <array>

@@ -1,4 +1,6 @@
 // NullStore: takes everything, keeps nothing (`null://`). For measuring a broker without its store.
+//
+// Tests: memory_store_test.cc.
 #pragma once
 
 #include "objstore/object_store.h"

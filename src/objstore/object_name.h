@@ -17,7 +17,7 @@
 
 namespace weir::objstore {
 
-/// Error invalid_argument with the reason.
+/// Checks an object name; fails with invalid_argument and the reason.
 Result<void> check_name(std::string_view name);
 
 /// The relative path of a name that check_name accepts. `invalid_argument` if a part is too long
@@ -25,7 +25,8 @@ Result<void> check_name(std::string_view name);
 Result<std::string> path_of_name(std::string_view name);
 /// One part of a name, or the beginning of one, as it stands in a path.
 std::string file_of_name_part(std::string_view part);
-/// One part of a path back to its part of a name. Nothing if no name has that path.
+/// Converts one part of a path back to its part of a name. Returns nothing if no name has that
+/// path.
 std::optional<std::string> name_part_of_file(std::string_view file);
 
 }  // namespace weir::objstore

@@ -7,19 +7,19 @@
 namespace weir::objstore {
 namespace {
 
-TEST(ObjectName, OrdinaryNamesAreTheirOwnPaths) {
+TEST(ObjectName, ordinary_names_are_their_own_paths) {
   EXPECT_EQ(path_of_name("data/3f/00000000000000000042-ab-1").value(),
             "data/3f/00000000000000000042-ab-1");
 }
 
-TEST(ObjectName, EscapesWhatAFileSystemCouldMisunderstand) {
+TEST(ObjectName, escapes_what_a_file_system_could_misunderstand) {
   EXPECT_EQ(path_of_name(".tmp/a b").value(), "%2Etmp/a%20b");
   EXPECT_EQ(path_of_name("%2Etmp").value(), "%252Etmp");
   EXPECT_EQ(path_of_name("...").value(), "%2E..");
   EXPECT_EQ(path_of_name("\xc3\xa9").value(), "%C3%A9");
 }
 
-TEST(ObjectName, TheWayBackIsExact) {
+TEST(ObjectName, the_way_back_is_exact) {
   for (int c = 0x20; c < 0x7f; ++c) {
     if (c == '/') continue;
     std::string part = std::string("x") + static_cast<char>(c);
@@ -27,12 +27,12 @@ TEST(ObjectName, TheWayBackIsExact) {
   }
 }
 
-TEST(ObjectName, FilesThatNoNameHasAreNoObjects) {
+TEST(ObjectName, files_that_no_name_has_are_no_objects) {
   for (const char* file : {".tmp", ".lock", "%2e", "%41", "%", "%4", "a b", ""})
     EXPECT_EQ(name_part_of_file(file), std::nullopt) << file;
 }
 
-TEST(ObjectName, HasLimits) {
+TEST(ObjectName, has_limits) {
   EXPECT_TRUE(check_name(std::string(kNamePartBytesMax, 'a')));
   EXPECT_FALSE(check_name(std::string(kNamePartBytesMax + 1, 'a')));
   std::string deep = "a";

@@ -14,7 +14,7 @@ class PressureSignal {
  public:
   virtual ~PressureSignal() = default;
   /// The store answered 429, or 503 SlowDown, or the like. `retry_after` is what it asked for, if
-  /// it did. On the loop of the store's tasks.
+  /// it did. Called on the loop of the store's tasks.
   virtual void throttled(std::optional<Duration> retry_after) = 0;
 };
 

@@ -3,6 +3,8 @@
 // Prices are list prices of one region (us-east-1, us-central1) in November 2026 and informative: a
 // bill depends on region, contract and taxes. Units are nano-dollars for one request, so that a
 // thousand at $0.0004 are 400 each and counters stay whole numbers.
+//
+// Tests: store_stack_test.cc.
 #pragma once
 
 #include <array>
@@ -28,7 +30,7 @@ struct PriceTable {
   /// US dollars for 10^9 bytes that are stored for a month.
   double stored_gigabyte = 0;
 
-  /// Of one request with so many bytes.
+  /// The price of one request that moves `bytes` bytes.
   std::uint64_t nanodollars(Verb verb, std::uint64_t bytes) const;
 };
 

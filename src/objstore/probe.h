@@ -23,9 +23,9 @@ struct ProbeParts {
   rt::Loop& loop;
   rt::Random& random;
 };
-/// True if a mark made the probe unnecessary. Errors: unsupported (the store lacks something;
-/// refuse to run), configuration (a permission, no such bucket), others (the store is in trouble:
-/// try again). Parts outlive the task.
+/// Probes the store, and returns true if a mark made the probe unnecessary. Errors: unsupported
+/// (the store lacks something; refuse to run), configuration (a permission, no such bucket), others
+/// (the store is in trouble: try again). Parts outlive the task.
 rt::Task<Result<bool>> probe_store(ProbeParts parts);
 
 /// The body of the mark for the store that is described so.

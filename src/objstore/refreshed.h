@@ -7,7 +7,7 @@
 // so a jump of the wall clock changes nothing; one that arrives already expired (by a wrong clock,
 // or a source in trouble) is used for some minutes, for the service has the last word.
 //
-// Used on one loop. `stop` before it ends.
+// It is used on one loop. Await `stop` before destroying it.
 #pragma once
 
 #include <algorithm>
@@ -35,12 +35,13 @@ class RefreshSource {
   /// Errors: not_found (this source is not set up here), configuration (it is, wrongly),
   /// unavailable.
   virtual rt::Task<Result<Value>> fetch() = 0;
-  /// Without secrets.
+  /// Names the source, without secrets.
   virtual std::string describe() const = 0;
 };
 
 struct RefreshLaw {
-  /// Renewed this long before expiry plus a random part of it, but not in the first half of a life.
+  /// A value is renewed this long before it expires, plus a random part of this time, but never in
+  /// the first half of its life.
   Duration ahead = 5min;
   Duration retry_first = 1s;
   Duration retry_max = 60s;
@@ -112,7 +113,7 @@ class Refreshed {
     MonoTime now = parts_.loop.now();
     Duration life = 24h * 365;
     if (value.expires_at) {
-      // A service's word, so it may be anything.
+      // The expiry comes from a service, so it may have any value.
       std::int64_t left = std::clamp<std::int64_t>(
           value.expires_at->value / 1'000 - parts_.loop.wall_now().value / 1'000, -1, 86'400 * 365);
       life = left > 0 ? left * 1s : law_.expired_anyway;

@@ -78,7 +78,7 @@ class RefreshedTest : public testing::Test {
   std::optional<Refreshed<Token>> refreshed_;
 };
 
-TEST_F(RefreshedTest, AsksOnceAndRemembers) {
+TEST_F(RefreshedTest, asks_once_and_remembers) {
   source_->answers.push_back(token("a", 1h));
   EXPECT_EQ(get(), "a");
   pass(10min);
@@ -86,7 +86,7 @@ TEST_F(RefreshedTest, AsksOnceAndRemembers) {
   EXPECT_EQ(source_->fetches, 1);
 }
 
-TEST_F(RefreshedTest, ManyCallersAtTheStartShareOneFetch) {
+TEST_F(RefreshedTest, many_callers_at_the_start_share_one_fetch) {
   source_->answers.push_back(token("a", 1h));
   std::vector<rt::Task<Result<Token>>> tasks;
   for (int i = 0; i < 20; ++i) tasks.push_back(refreshed_->get(runner_.loop().now() + 10s));
@@ -94,7 +94,7 @@ TEST_F(RefreshedTest, ManyCallersAtTheStartShareOneFetch) {
   EXPECT_EQ(source_->fetches, 1);
 }
 
-TEST_F(RefreshedTest, RenewsBeforeExpiryWithoutMakingAnybodyWait) {
+TEST_F(RefreshedTest, renews_before_expiry_without_making_anybody_wait) {
   source_->answers.push_back(token("a", 1h));
   EXPECT_EQ(get(), "a");
   pass(56min);
@@ -107,7 +107,7 @@ TEST_F(RefreshedTest, RenewsBeforeExpiryWithoutMakingAnybodyWait) {
   EXPECT_EQ(source_->fetches, 2);
 }
 
-TEST_F(RefreshedTest, AFailedRenewalKeepsTheOldUntilItExpiresAndSaysSo) {
+TEST_F(RefreshedTest, a_failed_renewal_keeps_the_old_until_it_expires_and_says_so) {
   source_->answers.push_back(token("a", 1h));
   EXPECT_EQ(get(), "a");
   pass(56min);
@@ -124,12 +124,12 @@ TEST_F(RefreshedTest, AFailedRenewalKeepsTheOldUntilItExpiresAndSaysSo) {
   EXPECT_EQ(get(), "b") << "and it recovers by itself";
 }
 
-TEST_F(RefreshedTest, ASourceInTroubleIsNotAskedByEveryRequest) {
+TEST_F(RefreshedTest, a_source_in_trouble_is_not_asked_by_every_request) {
   for (int i = 0; i < 100; ++i) EXPECT_EQ(get(), "unavailable");
   EXPECT_LE(source_->fetches, 3);
 }
 
-TEST_F(RefreshedTest, ARefusedValueIsFetchedAnewButNotForEver) {
+TEST_F(RefreshedTest, a_refused_value_is_fetched_anew_but_not_for_ever) {
   Token first = token("a", 1h);
   source_->answers.push_back(first);
   EXPECT_EQ(get(), "a");
@@ -145,14 +145,14 @@ TEST_F(RefreshedTest, ARefusedValueIsFetchedAnewButNotForEver) {
   EXPECT_EQ(source_->fetches, 2);
 }
 
-TEST_F(RefreshedTest, WhatArrivesExpiredIsUsedForAWhile) {
+TEST_F(RefreshedTest, what_arrives_expired_is_used_for_a_while) {
   source_->answers.push_back(token("a", -10min));
   EXPECT_EQ(get(), "a");
   EXPECT_EQ(get(), "a");
   EXPECT_NE(logger_.lines.at(0).find("credentials_expired_on_arrival"), std::string::npos);
 }
 
-TEST_F(RefreshedTest, AJumpOfTheWallClockChangesNothing) {
+TEST_F(RefreshedTest, a_jump_of_the_wall_clock_changes_nothing) {
   source_->answers.push_back(token("a", 1h));
   EXPECT_EQ(get(), "a");
   runner_.node().jump_wall_clock(48h);

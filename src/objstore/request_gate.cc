@@ -9,6 +9,10 @@ namespace {
 /// Turns while a rate holds, in the order of RequestClass.
 constexpr std::array<std::int64_t, kRequestClasses> kWeights = {16, 8, 4, 2, 1};
 constexpr double kGrowthPerSecond = 0.1;
+/// An outage leaves the least rate. Growth alone would then keep a broker from reaching the end of
+/// the log for longer than a session, so once the complaints have ended it gets enough for that.
+constexpr Duration kRecoveredAfter = 2s;
+constexpr double kRecoveredPerSecondMin = 100;
 /// What remains of a rate after a complaint: between these two.
 constexpr double kCutLeast = 0.5;
 constexpr double kCutMost = 0.75;
@@ -109,7 +113,7 @@ void RequestGate::grant() {
   refill();
   for (;;) {
     if (parts_.loop.now() < paused_until_ || (rate_ && tokens_ < 1)) {
-      // Who waited for a slot now waits for a token, and must set its timer.
+      // A request that waited for a slot now waits for a token, and must set its timer.
       for (Line& waiting : lines_)
         if (!waiting.waiting.empty()) waiting.waiting.front()->changed.notify_all();
       return;
@@ -132,7 +136,7 @@ void RequestGate::count_sent(Line& line) {
   sent_now_ += 1;
 }
 
-/// Of the last second, roughly.
+/// Estimates the request rate over the last second.
 double RequestGate::recent_rate() {
   double passed = seconds(parts_.loop.now() - second_);
   if (passed >= 1) {
@@ -156,6 +160,8 @@ void RequestGate::refill() {
   refilled_ = now;
   tokens_ = std::min(tokens_ + passed * *rate_, std::max(1.0, *rate_ / 10));
   *rate_ *= 1 + kGrowthPerSecond * passed;
+  if (now - std::max(complained_at_, paused_until_) >= kRecoveredAfter)
+    rate_ = std::max(*rate_, kRecoveredPerSecondMin);
   rate_gauge_.set(static_cast<std::int64_t>(*rate_));
 }
 

@@ -2,8 +2,8 @@
 // them when the store asks for less.
 //
 // Each class has its own slots and its own queue in order of arrival, so a replay of old data
-// cannot hold up a commit. Queues are bounded in length and in time; who is turned away learns
-// that nothing was applied.
+// cannot hold up a commit. Queues are bounded in length and in time; a caller that is turned away
+// learns that nothing was applied.
 //
 // When the store answers 503 or 429, all classes together go down to a fraction of the rate of the
 // last second, drawn at random so that the brokers of a cluster do not move in step. From then on
@@ -67,11 +67,11 @@ class RequestGate final : public PressureSignal {
     RequestGate* gate_;
     RequestClass class_;
   };
-  /// Error unavailable when the queue is full or the turn has not come after kGateWaitMax.
+  /// Waits for a turn. Fails with `unavailable` if the queue is full or kGateWaitMax passes first.
   rt::Task<Result<Ticket>> enter(RequestClass c);
 
   void throttled(std::optional<Duration> retry_after) override;
-  /// Requests a second, while the store's complaint is remembered.
+  /// The allowed requests per second; set only while the store's throttling is remembered.
   std::optional<double> rate() const { return rate_; }
   std::size_t in_flight(RequestClass c) const { return lines_[index_of(c)].in_flight; }
   std::size_t waiting(RequestClass c) const { return lines_[index_of(c)].waiting.size(); }

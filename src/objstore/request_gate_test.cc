@@ -46,7 +46,7 @@ class GateTest : public testing::Test {
   MonoTime begin_;
 };
 
-TEST_F(GateTest, EachClassHasItsOwnSlots) {
+TEST_F(GateTest, each_class_has_its_own_slots) {
   add(RequestClass::cold_read, 1s, 5);
   add(RequestClass::commit, 10ms, 2);
   run();
@@ -55,7 +55,7 @@ TEST_F(GateTest, EachClassHasItsOwnSlots) {
   EXPECT_GE(at(6), 4s);
 }
 
-TEST_F(GateTest, WithinAClassTheFirstToComeIsTheFirstToGo) {
+TEST_F(GateTest, within_a_class_the_first_to_come_is_the_first_to_go) {
   std::vector<rt::Task<void>> tasks;
   std::vector<int> order;
   struct Visitor {
@@ -71,7 +71,7 @@ TEST_F(GateTest, WithinAClassTheFirstToComeIsTheFirstToGo) {
   EXPECT_EQ(order.size(), 20u);
 }
 
-TEST_F(GateTest, AQueueIsBoundedInTime) {
+TEST_F(GateTest, a_queue_is_bounded_in_time) {
   add(RequestClass::maintenance, 15s, 3);
   run();
   EXPECT_EQ(log_.size(), 1u) << "the other two were turned away after 10 s";
@@ -79,7 +79,7 @@ TEST_F(GateTest, AQueueIsBoundedInTime) {
   EXPECT_EQ(gate_.waiting(RequestClass::maintenance), 0u);
 }
 
-TEST_F(GateTest, AQueueIsBoundedInLength) {
+TEST_F(GateTest, a_queue_is_bounded_in_length) {
   add(RequestClass::maintenance, 1ms, kGateWaitersMax + 50);
   run();
   EXPECT_EQ(log_.size(), kGateWaitersMax + 1);
@@ -90,7 +90,7 @@ TEST_F(GateTest, AQueueIsBoundedInLength) {
       49u);
 }
 
-TEST_F(GateTest, AComplaintCutsTheRateOfTheLastSecondAndItGrowsAgain) {
+TEST_F(GateTest, a_complaint_cuts_the_rate_of_the_last_second_and_it_grows_again) {
   add(RequestClass::produce, 10ms, 400);
   run();
   gate_.throttled(std::nullopt);
@@ -109,7 +109,7 @@ TEST_F(GateTest, AComplaintCutsTheRateOfTheLastSecondAndItGrowsAgain) {
   EXPECT_NEAR(second, after * 1.1, after * 0.1) << "paced, and a tenth a second faster";
 }
 
-TEST_F(GateTest, AMinuteWithoutAComplaintLiftsTheRate) {
+TEST_F(GateTest, a_minute_without_a_complaint_lifts_the_rate) {
   gate_.throttled(std::nullopt);
   EXPECT_TRUE(gate_.rate());
   tasks_.push_back([](rt::Loop& loop) -> rt::Task<void> {
@@ -121,7 +121,16 @@ TEST_F(GateTest, AMinuteWithoutAComplaintLiftsTheRate) {
   EXPECT_FALSE(gate_.rate());
 }
 
-TEST_F(GateTest, WhoWaitedForASlotThenWaitsForAToken) {
+TEST_F(GateTest, the_backlog_of_an_outage_goes_out_soon_after_the_last_complaint) {
+  gate_.throttled(std::nullopt);
+  add(RequestClass::tail_read, 1ms, 100);
+  run();
+  ASSERT_EQ(log_.size(), 100u);
+  EXPECT_GT(at(5), 1s);
+  EXPECT_LT(at(99), 4s);
+}
+
+TEST_F(GateTest, who_waited_for_a_slot_then_waits_for_a_token) {
   gate_.throttled(std::nullopt);
   add(RequestClass::maintenance, 300ms, 8);
   run();
@@ -129,7 +138,7 @@ TEST_F(GateTest, WhoWaitedForASlotThenWaitsForAToken) {
   EXPECT_LT(at(7), 6s) << "at two a second and a little more";
 }
 
-TEST_F(GateTest, WhatTheStoreAsksForIsWaitedFor) {
+TEST_F(GateTest, what_the_store_asks_for_is_waited_for) {
   gate_.throttled(3s);
   add(RequestClass::commit, 1ms);
   run();
@@ -138,7 +147,7 @@ TEST_F(GateTest, WhatTheStoreAsksForIsWaitedFor) {
   EXPECT_LT(at(0), 5s);
 }
 
-TEST_F(GateTest, AStoreCannotSilenceUsForLong) {
+TEST_F(GateTest, a_store_cannot_silence_us_for_long) {
   gate_.throttled(1h);
   add(RequestClass::commit, 1ms);
   run();
@@ -146,7 +155,7 @@ TEST_F(GateTest, AStoreCannotSilenceUsForLong) {
   EXPECT_GE(runner_.loop().now() - begin_, kGateWaitMax);
 }
 
-TEST_F(GateTest, WhileTheRateIsLowCommitsComeFirstAndNobodyStarves) {
+TEST_F(GateTest, while_the_rate_is_low_commits_come_first_and_nobody_starves) {
   gate_.throttled(std::nullopt);
   add(RequestClass::maintenance, 1ms, 30);
   add(RequestClass::produce, 1ms, 30);
@@ -158,7 +167,7 @@ TEST_F(GateTest, WhileTheRateIsLowCommitsComeFirstAndNobodyStarves) {
   EXPECT_GE(count(RequestClass::maintenance, 25), 1u);
 }
 
-TEST_F(GateTest, AStoreBehindAGateSortsRequestsByTheirVerb) {
+TEST_F(GateTest, a_store_behind_a_gate_sorts_requests_by_their_verb) {
   MemoryStore memory;
   ScriptedStore inner(memory, runner_.loop());
   inner.otherwise({.before = 100ms});

@@ -2,13 +2,16 @@
 //
 // Unconditional verbs (put of a unique name, get, get_range, head, list, remove) are repeated on
 // every passing fault. A conditional write is repeated only where the error says that nothing was
-// applied (unavailable); unknown outcomes go up to its owner, who resolves them by reading (docs/
-// design.md, 4b): a blind repetition would turn our own success into "exists".
+// applied (unavailable); unknown outcomes go up to its owner, who resolves them by reading
+// (docs/design.md, "Commit log"): a blind repetition would turn our own success into "exists". A
+// deletion is repeated for those of its names whose fault may pass.
 //
 // No attempt begins after the deadline of its verb (limits.h), which counts from the call. Pauses
 // have full jitter: any time up to a bound that doubles from kRetryPauseFirst to kRetryPauseMax. A
 // budget keeps retries at a tenth of the requests. Used on one loop; store, loop and random outlive
 // it.
+//
+// Tests: decorators_test.cc.
 #pragma once
 
 #include "objstore/attempt_budget.h"

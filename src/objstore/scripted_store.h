@@ -12,7 +12,7 @@ namespace weir::objstore {
 
 /// What happens to one request.
 struct Step {
-  /// Before the inner store is asked, and after it.
+  /// The delays before the inner store is asked, and after it.
   Duration before = 0ms;
   Duration after = 0ms;
   /// Answered instead of what the inner store says.
@@ -25,7 +25,7 @@ class ScriptedStore final : public Decorator<ScriptedStore> {
  public:
   ScriptedStore(ObjectStore& inner, rt::Loop& loop) : Decorator(inner), loop_(loop) {}
 
-  /// For the next requests, in the order in which they arrive; then `otherwise`.
+  /// Sets the steps for the next requests, in order of arrival; after them `otherwise` applies.
   void script(std::deque<Step> steps) { steps_ = std::move(steps); }
   void otherwise(Step step) { otherwise_ = step; }
   const std::vector<Verb>& seen() const { return seen_; }

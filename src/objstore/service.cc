@@ -22,6 +22,14 @@ Result<std::string> read_whole(rt::FileSystem& files, const std::string& path) {
 
 }  // namespace
 
+rt::Task<Result<std::string>> read_usual_file(FileReader reader, std::string path) {
+  Result<std::string> text = co_await rt::run_blocking(
+      reader.loop, reader.workers, [&] { return read_whole(reader.files, path); });
+  if (!text && text.error().is(ErrorCode::configuration)) text.error().code = ErrorCode::not_found;
+  if (!text && text.error().is(ErrorCode::too_large)) text.error().code = ErrorCode::configuration;
+  co_return text;
+}
+
 rt::Task<Result<std::string>> read_small_file(FileReader reader, std::string path) {
   Result<std::string> text = co_await rt::run_blocking(
       reader.loop, reader.workers, [&] { return read_whole(reader.files, path); });

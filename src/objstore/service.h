@@ -1,4 +1,6 @@
 // What sources of credentials share: asking a service, reading a small file.
+//
+// Tests: objstore/aws/sources_test.cc.
 #pragma once
 
 #include <string>
@@ -9,9 +11,10 @@
 
 namespace weir::objstore {
 
-/// Sends, and makes errors of what is no 200. `who` begins messages: "instance metadata". Answers
-/// may hold secrets, so messages have the status and nothing of the body. Errors: not_found (404),
-/// unavailable (no answer, 429, 5xx), configuration (other statuses).
+/// Sends a request and turns every status but 200 into an error. `who` begins messages:
+/// "instance metadata". Answers may hold secrets, so messages have the status and nothing of the
+/// body. Errors: not_found (404), unavailable (no answer, 429, 5xx), configuration (other
+/// statuses).
 rt::Task<Result<http::ClientResponse>> ask_service(http::Client& client,
                                                    http::ClientRequest request, std::string who);
 
@@ -22,5 +25,8 @@ struct FileReader {
 };
 /// Errors: not_found, configuration (cannot be read, too large).
 rt::Task<Result<std::string>> read_small_file(FileReader reader, std::string path);
+/// Like `read_small_file`, for a default path that nobody named. A file that cannot be opened there
+/// is not_found, with the reason: services often run without a home directory that they may enter.
+rt::Task<Result<std::string>> read_usual_file(FileReader reader, std::string path);
 
 }  // namespace weir::objstore

@@ -8,8 +8,7 @@ StoreStack::StoreStack(ObjectStore& driver, RequestGate& gate, Parts parts, Opti
                         .latencies = latencies_,
                         .gate = gate,
                         .metrics = parts.metrics,
-                        .label = options.label,
-                        .hedge = options.hedge}) {
+                        .label = options.label}) {
   for (std::size_t i = 0; i <= kRequestClasses; ++i) {
     std::optional<RequestClass> c;
     if (i < kRequestClasses) c = static_cast<RequestClass>(i);

@@ -36,8 +36,6 @@ class StoreStack {
     /// Names the store in metrics: "data", "log".
     std::string label = "data";
     PriceTable prices = {};
-    /// Only for drivers that send a body's checksum before it (hedge_store.h).
-    bool hedge = true;
   };
   StoreStack(ObjectStore& driver, RequestGate& gate, Parts parts, Options options);
 
@@ -45,7 +43,7 @@ class StoreStack {
   ObjectStore& of(RequestClass c) { return *retries_[index_of(c)]; }
   /// The store for callers that mix classes; each request goes by its verb.
   ObjectStore& by_verb() { return *retries_[kRequestClasses]; }
-  /// After the last request has been answered: until what nobody waits for has ended.
+  /// Waits until abandoned attempts have ended. Call it after the last request has been answered.
   rt::Task<void> stop() { return hedge_.join(); }
 
  private:

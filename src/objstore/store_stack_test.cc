@@ -30,7 +30,7 @@ class StackTest : public testing::Test {
                     {.prices = list_prices(StoreKind::s3)}};
 };
 
-TEST_F(StackTest, AFaultIsRiddenOutAndEveryRequestIsCountedAndPriced) {
+TEST_F(StackTest, a_fault_is_ridden_out_and_every_request_is_counted_and_priced) {
   driver_.script({{.error = ErrorCode::unavailable}, {.error = ErrorCode::unknown_outcome}, {}});
   ASSERT_TRUE(run(stack_.of(RequestClass::produce).put("a", chain_of("12345"))));
   ASSERT_TRUE(run(stack_.of(RequestClass::tail_read).get("a")));
@@ -44,7 +44,7 @@ TEST_F(StackTest, AFaultIsRiddenOutAndEveryRequestIsCountedAndPriced) {
     EXPECT_NE(text.find(line), std::string::npos) << line << "\n" << text;
 }
 
-TEST_F(StackTest, ACreateThatHangsEndsAndIsNotRepeated) {
+TEST_F(StackTest, a_create_that_hangs_ends_and_is_not_repeated) {
   driver_.script({{.before = 10min, .apply = true}});
   MonoTime begin = runner_.loop().now();
   auto result = run(stack_.of(RequestClass::commit).put_if_absent("log/0/1", chain_of("x")));
@@ -53,12 +53,12 @@ TEST_F(StackTest, ACreateThatHangsEndsAndIsNotRepeated) {
   EXPECT_EQ(driver_.seen().size(), 1u);
 }
 
-TEST_F(StackTest, ACreateThatWasRefusedIsRepeatedAndWins) {
+TEST_F(StackTest, a_create_that_was_refused_is_repeated_and_wins) {
   driver_.script({{.error = ErrorCode::unavailable}, {}});
   EXPECT_TRUE(run(stack_.of(RequestClass::commit).put_if_absent("log/0/1", chain_of("x"))));
 }
 
-TEST_F(StackTest, ColdReadsDoNotHoldUpCommits) {
+TEST_F(StackTest, cold_reads_do_not_hold_up_commits) {
   ASSERT_TRUE(run(memory_.put("old", chain_of("x"))));
   driver_.otherwise({.before = 5s});
   std::vector<rt::Task<void>> tasks;
@@ -80,7 +80,39 @@ TEST_F(StackTest, ColdReadsDoNotHoldUpCommits) {
   EXPECT_LT(took, 5'100ms);
 }
 
-TEST(PriceTable, KnowsWhatAMonthOfRequestsCosts) {
+/// Never deletes "locked", and "busy" only from the second call on.
+class PickyStore final : public Decorator<PickyStore> {
+ public:
+  explicit PickyStore(ObjectStore& inner) : Decorator(inner) {}
+
+  template <class T>
+  rt::Task<Result<T>> around(Request request) {
+    return send<T>(inner(), std::move(request));
+  }
+  rt::Task<Result<RemoveFailures>> remove(std::vector<std::string> names) override {
+    RemoveFailures failures;
+    for (const std::string& name : names) {
+      if (name == "locked") failures.emplace_back(name, Error{ErrorCode::configuration, ""});
+      if (name == "busy" && calls.empty())
+        failures.emplace_back(name, Error{ErrorCode::unknown_outcome, ""});
+    }
+    calls.push_back(std::move(names));
+    co_return failures;
+  }
+  std::vector<std::vector<std::string>> calls;
+};
+
+TEST_F(StackTest, a_deletion_is_repeated_for_the_names_whose_fault_may_pass) {
+  PickyStore picky(memory_);
+  RetryStore retry(picky, runner_.loop(), runner_.node().random());
+  auto failures = run(retry.remove({"plain", "busy", "locked"}));
+  ASSERT_TRUE(failures);
+  ASSERT_EQ(failures->size(), 1u);
+  EXPECT_EQ(failures->front().first, "locked");
+  EXPECT_EQ(picky.calls.back(), std::vector<std::string>{"busy"});
+}
+
+TEST(PriceTable, knows_what_a_month_of_requests_costs) {
   PriceTable s3 = list_prices(StoreKind::s3);
   // Five puts a second for thirty days: 12.96 million at $0.005 a thousand.
   EXPECT_EQ(s3.nanodollars(Verb::put_if_absent, 100) * 5 * 86'400 * 30 / 1'000'000'000, 64u);

@@ -28,14 +28,15 @@ struct StoreUrl {
   std::map<std::string, std::string, std::less<>> options;
 };
 
-/// `invalid_argument` names the variable that is not set. `$${` stands for `${`.
+/// Expands each `${VAR}`. `invalid_argument` names a variable that is not set. `$${` stands for
+/// `${`.
 Result<std::string> expand_variables(std::string_view text, const Variables& variables);
 
-/// Expands and takes apart. Checks the form and the scheme (file, memory, null, s3, gs), not the
-/// options.
+/// Expands variables and splits the URL into its parts. Checks the form and the scheme (file,
+/// memory, null, s3, gs), not the options.
 Result<StoreUrl> parse_store_url(std::string_view text, const Variables& variables);
 
-/// `invalid_argument` if the URL has an option that is not among `known`.
+/// Fails with `invalid_argument` if the URL has an option that is not among `known`.
 Result<void> check_options(const StoreUrl& url, std::initializer_list<std::string_view> known);
 
 struct FileUrl {

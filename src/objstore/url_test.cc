@@ -10,7 +10,7 @@ std::string message(const Result<StoreUrl>& result) {
   return result ? "" : result.error().message;
 }
 
-TEST(StoreUrl, TakesAFileUrlApart) {
+TEST(StoreUrl, takes_a_file_url_apart) {
   auto url = parse_store_url("file:///srv/we%20ir/?sync=none", {});
   ASSERT_TRUE(url) << describe(url.error());
   EXPECT_EQ(url->path, "/srv/we ir");
@@ -24,7 +24,7 @@ TEST(StoreUrl, TakesAFileUrlApart) {
   EXPECT_FALSE(file_url(parse_store_url("file:///x?direct=never", {}).value())->direct);
 }
 
-TEST(StoreUrl, TakesABucketUrlApart) {
+TEST(StoreUrl, takes_a_bucket_url_apart) {
   auto url = parse_store_url(
       "S3://bucket/some/prefix?region=eu-1&endpoint=http://127.0.0.1:9000&path_style=true", {});
   ASSERT_TRUE(url) << describe(url.error());
@@ -36,7 +36,7 @@ TEST(StoreUrl, TakesABucketUrlApart) {
   EXPECT_TRUE(parse_store_url("null://", {}));
 }
 
-TEST(StoreUrl, ExpandsVariables) {
+TEST(StoreUrl, expands_variables) {
   Variables variables = {{"HOME", "/home/a"}, {"N", "7"}};
   EXPECT_EQ(parse_store_url("file://${HOME}/d${N}", variables)->path, "/home/a/d7");
   EXPECT_EQ(expand_variables("a$${N}b$N", variables).value(), "a${N}b$N");
@@ -46,7 +46,7 @@ TEST(StoreUrl, ExpandsVariables) {
             std::string::npos);
 }
 
-TEST(StoreUrl, SaysWhatIsWrongAndWhatIsKnown) {
+TEST(StoreUrl, says_what_is_wrong_and_what_is_known) {
   EXPECT_NE(message(parse_store_url("ftp://x", {})).find("known are file, memory, null, s3, gs"),
             std::string::npos);
   EXPECT_NE(message(parse_store_url("/srv/weir", {})).find("SCHEME://"), std::string::npos);
@@ -69,13 +69,13 @@ TEST(StoreUrl, SaysWhatIsWrongAndWhatIsKnown) {
   EXPECT_FALSE(file_url(parse_store_url("file:///", {}).value()));
 }
 
-TEST(StoreUrl, DoesNotRepeatWhatAVariableHolds) {
+TEST(StoreUrl, does_not_repeat_what_a_variable_holds) {
   Variables variables = {{"SECRET", "hunter2"}};
   EXPECT_EQ(message(parse_store_url("ftp://${SECRET}", variables)).find("hunter2"),
             std::string::npos);
 }
 
-TEST(StoreUrl, DoesNotRepeatWhatAnOptionHolds) {
+TEST(StoreUrl, does_not_repeat_what_an_option_holds) {
   for (const char* url :
        {"s3:///x?secret_access_key=hunter2", "s3://b?hunter2", "s3://b?=hunter2",
         "s3://b?a=hunter2&a=hunter2", "s3://b?a=hunter2%zz", "file://b?a=hunter2"})

@@ -3,6 +3,8 @@
 // Held ones are opened, then kept for a while. At a rate, connection n is due at its time; it
 // shakes hands (ApiVersions) and closes. Its latency is from when it was due until the handshake
 // was answered. The first failure ends the run.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include <functional>
@@ -18,7 +20,7 @@ struct ConnectOptions {
   std::vector<rt::Endpoint> bootstrap;
   std::size_t connections = 1;
   Duration hold{};
-  /// Connections that come and go, for as long as the others are held; 0 = none.
+  /// How many short connections are made per second while the others are held; 0 for none.
   double per_second = 0;
   Duration timeout = 30s;
 };
@@ -30,7 +32,7 @@ class ConnectLoad {
     client::Cluster& cluster;
     rt::Network& network;
   };
-  /// All outlive it. `on_held` is called when all are open.
+  /// The arguments outlive the load. `on_held` is called when all held connections are open.
   ConnectLoad(World world, const ConnectOptions& options, std::function<void()> on_held)
       : cluster_(world.cluster),
         network_(world.network),
@@ -38,7 +40,7 @@ class ConnectLoad {
         on_held_(std::move(on_held)),
         loop_(cluster_.loop()) {}
 
-  /// Once; `records` of the outcome are connections. Errors: those of connecting.
+  /// Runs the load, once. The outcome's `records` counts connections. Errors: those of connecting.
   rt::Task<Result<Outcome>> run();
 
  private:

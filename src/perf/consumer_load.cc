@@ -18,7 +18,7 @@ rt::Task<Result<Outcome>> ConsumerLoad::run() {
   for (FetchShare& share : shares) scope.spawn(read(share));
   co_await scope.join();
   if (failure_) co_return std::unexpected(*failure_);
-  outcome_.took = loop_.now() - begun_;
+  if (outcome_.records == 0) outcome_.took = loop_.now() - begun_;
   co_return std::move(outcome_);
 }
 
@@ -38,6 +38,9 @@ rt::Task<void> ConsumerLoad::read(FetchShare& share) {
       break;
     }
     outcome_.add(*taken);
+    // Waiting at the end of the topic says nothing about how fast it is read.
+    if (taken->records == 0) continue;
+    outcome_.took = loop_.now() - begun_;
     outcome_.latency.record(loop_.now() - sent);
   }
 }

@@ -1,6 +1,8 @@
 // ConsumerLoad: reads a topic from its beginning, one request at a time on each connection.
 //
 // Record batches are walked by their headers, not decoded. Latency is that of whole requests.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include "perf/fetch_share.h"
@@ -9,11 +11,11 @@ namespace weir::perf {
 
 class ConsumerLoad {
  public:
-  /// All outlive it.
+  /// The arguments outlive the load.
   ConsumerLoad(Links& links, const ConsumeOptions& options);
 
-  /// Once: up to the end as it was at the start, or for as long or as much as was asked. Errors:
-  /// those of FetchShare.
+  /// Runs the load, once: up to the end as it was at the start, or for as long or as much as was
+  /// asked. Errors: those of FetchShare.
   rt::Task<Result<Outcome>> run();
 
  private:

@@ -2,6 +2,8 @@
 //
 // A record's time counts from when it was due to be sent until the answer that holds it has been
 // read. Producer and consumers have connections of their own, and share one clock.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include "perf/fetch_share.h"
@@ -11,7 +13,7 @@ namespace weir::perf {
 
 struct EndToEndOutcome {
   Outcome produced;
-  /// Latency: end to end, of each record.
+  /// The consumers' outcome, with the end-to-end latency of each record.
   Outcome consumed;
 };
 
@@ -21,10 +23,10 @@ class EndToEnd {
     Links& producing;
     Links& consuming;
   };
-  /// All outlive it. `options.stamps` is set.
+  /// The arguments outlive the load. `options.stamps` must be set.
   EndToEnd(Sides sides, const ProduceOptions& options);
 
-  /// Once. Errors: those of both sides; timed_out if records do not arrive.
+  /// Runs the load, once. Errors: those of both sides; timed_out if records do not arrive.
   rt::Task<Result<EndToEndOutcome>> run();
 
  private:

@@ -4,6 +4,8 @@
 // request names only the partitions that were read. Without one what was read goes to the end of
 // the next request, so that no partition waits for ever behind full answers. Offsets must be dense:
 // a hole is an error, since a load program reads what a load program has written.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include <functional>
@@ -20,15 +22,15 @@ namespace weir::perf {
 
 class FetchShare {
  public:
-  /// `share` outlives it.
+  /// `share` outlives this object.
   FetchShare(Share& share, const std::string& topic) : share_(share), topic_(topic) {}
 
   /// Finds where to begin, and the end as it is now. Errors: those of list_offsets.
   rt::Task<Result<void>> place(std::int64_t begin, MonoTime deadline);
 
   using Visit = std::function<Result<void>(const record::BatchView& batch, Offset from)>;
-  /// One request and its answer; `visit` sees each batch, with the offset that was asked for. Gives
-  /// what was read. Errors: those of the call and of the broker; corrupt (a hole, a damaged batch).
+  /// Makes one request; `visit` sees each batch, with the offset that was asked for. Gives what was
+  /// read. Errors: those of the call and of the broker; corrupt (a hole, a damaged batch).
   rt::Task<Result<Outcome>> round(const Visit& visit, MonoTime deadline);
 
   /// Whether everything that was there at `place` has been read.
@@ -38,9 +40,9 @@ class FetchShare {
   struct Partition {
     PartitionIndex index;
     Offset next, end;
-    /// What the session knows; -1 = nothing.
+    /// The offset that the fetch session knows; -1 if none.
     Offset told{-1};
-    /// By the answer that is being taken.
+    /// Whether the answer being processed has named this partition.
     bool read = false;
   };
   wire::FetchRequest request();
@@ -54,11 +56,11 @@ class FetchShare {
   const std::string& topic_;
   std::vector<Partition> partitions_;
   std::map<PartitionIndex, std::size_t> by_index_;
-  /// Places in `partitions_`, as a request lists them.
+  /// Indexes into `partitions_`, in the order in which a request lists them.
   std::vector<std::size_t> order_;
-  /// Partitions whose end has not been reached.
+  /// The number of partitions whose end has not been reached.
   std::size_t behind_ = 0;
-  /// 0 = none.
+  /// The id of the fetch session; 0 if there is none.
   std::int32_t session_ = 0;
   std::int32_t session_epoch_ = 0;
 };

@@ -24,7 +24,7 @@ class LatencyHistogram {
   /// upper edge; zero if there are none.
   Duration percentile(double part) const;
   Duration mean() const;
-  /// Exact.
+  /// The greatest recorded value, which is exact.
   Duration max() const { return Duration(max_); }
 
  private:

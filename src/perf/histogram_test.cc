@@ -10,14 +10,14 @@
 namespace weir::perf {
 namespace {
 
-TEST(LatencyHistogram, AnEmptyOneSaysNothing) {
+TEST(LatencyHistogram, an_empty_one_says_nothing) {
   LatencyHistogram histogram;
   EXPECT_EQ(histogram.count(), 0u);
   EXPECT_EQ(histogram.percentile(0.99), 0ns);
   EXPECT_EQ(histogram.mean(), 0ns);
 }
 
-TEST(LatencyHistogram, PercentilesAreWithinOnePercentOfTheSortedValues) {
+TEST(LatencyHistogram, percentiles_are_within_one_percent_of_the_sorted_values) {
   constexpr std::uint64_t kSeed = 7;
   rt::SeededRandom random(kSeed);
   LatencyHistogram histogram;
@@ -39,14 +39,14 @@ TEST(LatencyHistogram, PercentilesAreWithinOnePercentOfTheSortedValues) {
   EXPECT_EQ(histogram.max().count(), values.back());
 }
 
-TEST(LatencyHistogram, SmallValuesAreExact) {
+TEST(LatencyHistogram, small_values_are_exact) {
   LatencyHistogram histogram;
   for (int i = 1; i <= 200; ++i) histogram.record(Duration(i));
   EXPECT_EQ(histogram.percentile(0.5), 100ns);
   EXPECT_EQ(histogram.mean(), 100ns);
 }
 
-TEST(LatencyHistogram, OnesOfSeveralTasksAddUp) {
+TEST(LatencyHistogram, ones_of_several_tasks_add_up) {
   LatencyHistogram one, two;
   one.record(10ns, 3);
   two.record(1s);
@@ -56,7 +56,7 @@ TEST(LatencyHistogram, OnesOfSeveralTasksAddUp) {
   EXPECT_EQ(one.max(), Duration(1s));
 }
 
-TEST(LatencyHistogram, TakesAnyDuration) {
+TEST(LatencyHistogram, takes_any_duration) {
   LatencyHistogram histogram;
   histogram.record(Duration(-5));
   histogram.record(Duration::max());

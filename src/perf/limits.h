@@ -14,7 +14,7 @@ inline constexpr std::size_t kCorpusBytes = 4u << 20;
 inline constexpr std::size_t kRawBatchesMax = 16;
 /// All distinct batches together stay below this, so that they fit a processor's cache.
 inline constexpr std::size_t kRawBytesMax = 1u << 20;
-/// Record batches of one produce request.
+/// The size limit of the record batches of one produce request.
 inline constexpr std::size_t kRequestBytesMax = 1u << 20;
 /// Records gathered and not yet acknowledged; then the generator waits.
 inline constexpr std::size_t kBufferedBytesMax = 32u << 20;
@@ -34,7 +34,7 @@ inline constexpr std::int32_t kFetchPartitionBytesMax = 1 << 20;
 inline constexpr Duration kFetchWait = 500ms;
 /// How long the consumers of an end-to-end run wait for what the producer sent last.
 inline constexpr Duration kLastRecordsMax = 30s;
-/// Between two looks whether a new topic is served.
+/// The pause between two checks whether a new topic is served.
 inline constexpr Duration kTopicPause = 50ms;
 
 }  // namespace weir::perf

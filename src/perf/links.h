@@ -3,6 +3,8 @@
 // Partitions go to connections of their leader, one after another; a cluster with several leaders
 // gets its connections in equal parts, one at least. When `open` has succeeded every partition is
 // served: brokers name leaders before those are ready.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include <memory>
@@ -20,7 +22,7 @@ struct Share {
 
 class Links {
  public:
-  /// Both outlive it. The cluster says where partitions are led.
+  /// `cluster` and `network` outlive the links. The cluster says where partitions are led.
   Links(client::Cluster& cluster, rt::Network& network) : cluster_(cluster), network_(network) {}
 
   struct Wanted {
@@ -29,7 +31,7 @@ class Links {
   };
   /// Errors: not_found, and those of connecting; what was opened is closed by `close` either way.
   rt::Task<Result<void>> open(Wanted wanted, MonoTime deadline);
-  /// Before it dies, when nothing uses the connections any more.
+  /// Closes the connections. Await it before destruction, when nothing uses them any more.
   rt::Task<void> close();
 
   std::vector<Share>& shares() { return shares_; }
@@ -45,11 +47,11 @@ class Links {
   std::vector<Share> shares_;
 };
 
-/// Makes the topic, unless it is there.
 struct WantedTopic {
   std::string name;
   std::int32_t partitions = 1;
 };
+/// Makes the topic, unless it is there.
 rt::Task<Result<void>> ensure_topic(client::Cluster& cluster, WantedTopic topic, MonoTime deadline);
 
 /// Times of ListOffsets with a meaning of their own.
@@ -61,7 +63,8 @@ struct OffsetsQuery {
   std::int64_t time = kEarliest;
   MonoTime deadline;
 };
-/// For each partition of the share, in their order. Errors: unavailable for what may pass.
+/// Returns an offset for each partition of the share, in their order. Transient errors are
+/// `unavailable`.
 rt::Task<Result<std::vector<Offset>>> list_offsets(Share& share, OffsetsQuery query);
 
 }  // namespace weir::perf

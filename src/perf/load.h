@@ -32,7 +32,7 @@ class Schedule {
 
 /// Whichever comes first ends the run.
 struct Amount {
-  /// Of keys and values.
+  /// The run ends after this many bytes of keys and values.
   std::optional<std::uint64_t> bytes;
   std::optional<Duration> time;
 };
@@ -46,32 +46,32 @@ struct ProduceOptions {
   bool idempotent = false;
   /// Unanswered requests per connection.
   std::size_t window = 5;
-  /// Of keys and values; 0 = as fast as possible.
+  /// The rate, in bytes of keys and values; 0 means as fast as possible.
   std::uint64_t bytes_per_second = 0;
   Amount amount;
-  /// Of a raw producer; 0 = as many as fit into a request of usual size.
+  /// How many partitions a raw producer puts into a request; 0 means as many as fit the usual size.
   std::size_t partitions_per_request = 0;
-  /// Of a record producer.
+  /// How long a record producer waits for a batch to fill.
   Duration linger = 5ms;
-  /// Of a record producer: values begin with the time at which they were due (stamp.h).
+  /// Whether a record producer begins each value with the time at which it was due (stamp.h).
   bool stamps = false;
-  /// For each request.
+  /// The time allowed for each request.
   Duration timeout = 30s;
   std::uint64_t seed = 1;
 };
 
 struct ConsumeOptions {
   std::string topic;
-  /// Without a time the end at the start of the run is the end.
+  /// How much to read. Without a duration, the run stops where the topic ended when it began.
   Amount amount;
   Duration timeout = 30s;
 };
 
 struct Outcome {
   std::uint64_t records = 0;
-  /// Record batches, as they are on the wire.
+  /// Bytes of record batches, as they are on the wire.
   std::uint64_t batch_bytes = 0;
-  /// Keys and values; not known to a consumer.
+  /// Bytes of keys and values; not known to a consumer.
   std::uint64_t payload_bytes = 0;
   std::uint64_t requests = 0;
   Duration took{};

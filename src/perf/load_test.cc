@@ -69,7 +69,7 @@ class Loads : public ::testing::Test {
       client_.loop(), client_.network(), client_.random(), {.bootstrap = {{"broker", 9092}}}};
 };
 
-TEST_F(Loads, LinksShareOutThePartitions) {
+TEST_F(Loads, links_share_out_the_partitions) {
   Links links(cluster_, client_.network());
   open(links, 4);
   ASSERT_EQ(links.shares().size(), 4u);
@@ -78,13 +78,13 @@ TEST_F(Loads, LinksShareOutThePartitions) {
   run(links.close());
 }
 
-TEST_F(Loads, ATopicIsMadeUnlessItIsThere) {
+TEST_F(Loads, a_topic_is_made_unless_it_is_there) {
   for (int i = 0; i < 2; ++i)
     EXPECT_TRUE(run(ensure_topic(cluster_, {.name = "new", .partitions = 3}, MonoTime::max())));
   EXPECT_EQ(broker_.topics["new"].partitions.size(), 3u);
 }
 
-TEST_F(Loads, ARawProducerSendsWhatWasAsked) {
+TEST_F(Loads, a_raw_producer_sends_what_was_asked) {
   auto outcome = raw({.topic = "t", .batch_bytes = 8 << 10, .amount = {.bytes = 1 << 20}});
   ASSERT_TRUE(outcome) << outcome.error().message;
   EXPECT_GE(outcome->payload_bytes, 1u << 20);
@@ -94,7 +94,7 @@ TEST_F(Loads, ARawProducerSendsWhatWasAsked) {
   for (const auto& partition : broker_.topics["t"].partitions) EXPECT_GT(partition.end, 0);
 }
 
-TEST_F(Loads, SequencesOfARawProducerAreInOrder) {
+TEST_F(Loads, sequences_of_a_raw_producer_are_in_order) {
   auto outcome = raw(
       {.topic = "t", .batch_bytes = 4 << 10, .idempotent = true, .amount = {.bytes = 512 << 10}});
   ASSERT_TRUE(outcome) << outcome.error().message;
@@ -102,7 +102,7 @@ TEST_F(Loads, SequencesOfARawProducerAreInOrder) {
   EXPECT_EQ(broker_.topics["t"].partitions[0].next_sequence.size(), 1u);
 }
 
-TEST_F(Loads, AFixedRateTakesItsTime) {
+TEST_F(Loads, a_fixed_rate_takes_its_time) {
   auto outcome = raw({.topic = "t",
                       .batch_bytes = 10 << 10,
                       .bytes_per_second = 1'000'000,
@@ -114,14 +114,14 @@ TEST_F(Loads, AFixedRateTakesItsTime) {
   EXPECT_LT(outcome->took, Duration(6s));
 }
 
-TEST_F(Loads, ARefusedBatchEndsTheRun) {
+TEST_F(Loads, a_refused_batch_ends_the_run) {
   broker_.refuse_produce = {2};
   auto outcome = raw({.topic = "t", .batch_bytes = 1, .amount = {.bytes = 100'000}});
   ASSERT_FALSE(outcome);
   EXPECT_NE(outcome.error().message.find("t partition "), std::string::npos);
 }
 
-TEST_F(Loads, WaitingBehindAStallCounts) {
+TEST_F(Loads, waiting_behind_a_stall_counts) {
   // The broker is away for two seconds of four: what was due meanwhile has waited a second on
   // average, though only `window` requests were under way.
   world_.after(1s, nullptr, [this] { broker_node_.pause(); });
@@ -140,7 +140,7 @@ TEST_F(Loads, WaitingBehindAStallCounts) {
   EXPECT_NEAR(static_cast<double>(outcome->latency.max().count()), 2e9, 1e8);
 }
 
-TEST_F(Loads, ARecordProducerBatchesByLinger) {
+TEST_F(Loads, a_record_producer_batches_by_linger) {
   auto outcome = records({.topic = "t",
                           .payload = {.value_bytes = 100},
                           .bytes_per_second = 100'000,
@@ -156,7 +156,7 @@ TEST_F(Loads, ARecordProducerBatchesByLinger) {
   EXPECT_GT(outcome->latency.percentile(0.95), Duration(18ms));
 }
 
-TEST_F(Loads, ARecordProducerPutsKeysWhereKafkaDoes) {
+TEST_F(Loads, a_record_producer_puts_keys_where_kafka_does) {
   auto outcome = records({.topic = "t",
                           .payload = {.value_bytes = 10, .keys = KeyKind::uniform, .key_count = 1},
                           .idempotent = true,
@@ -168,7 +168,7 @@ TEST_F(Loads, ARecordProducerPutsKeysWhereKafkaDoes) {
   EXPECT_EQ(static_cast<std::int64_t>(outcome->records), stored());
 }
 
-TEST_F(Loads, AtFullSpeedBatchesAreFull) {
+TEST_F(Loads, at_full_speed_batches_are_full) {
   auto outcome = records({.topic = "t",
                           .payload = {.value_bytes = 1000},
                           .batch_bytes = 16 << 10,
@@ -180,7 +180,7 @@ TEST_F(Loads, AtFullSpeedBatchesAreFull) {
   EXPECT_LT(outcome->batch_bytes, outcome->payload_bytes) << "compressed";
 }
 
-TEST_F(Loads, AConsumerReadsToTheEnd) {
+TEST_F(Loads, a_consumer_reads_to_the_end) {
   auto produced = raw({.topic = "t", .batch_bytes = 4 << 10, .amount = {.bytes = 1 << 20}});
   ASSERT_TRUE(produced);
   Links links(cluster_, client_.network());
@@ -193,7 +193,19 @@ TEST_F(Loads, AConsumerReadsToTheEnd) {
   EXPECT_EQ(outcome->batch_bytes, produced->batch_bytes);
 }
 
-TEST_F(Loads, AConsumerNoticesAHole) {
+TEST_F(Loads, waiting_at_the_end_is_not_counted_as_reading) {
+  ASSERT_TRUE(raw({.topic = "t", .batch_bytes = 1 << 10, .amount = {.bytes = 20 << 10}}));
+  Links links(cluster_, client_.network());
+  open(links, 1);
+  const ConsumeOptions options{.topic = "t", .amount = {.time = 2s}};
+  ConsumerLoad consumer(links, options);
+  auto outcome = with_links(consumer, links);
+  ASSERT_TRUE(outcome);
+  EXPECT_GT(outcome->took, 0s);
+  EXPECT_LT(outcome->took, 1s);
+}
+
+TEST_F(Loads, a_consumer_notices_a_hole) {
   ASSERT_TRUE(raw({.topic = "t", .batch_bytes = 1 << 10, .amount = {.bytes = 100 << 10}}));
   auto& batches = broker_.topics["t"].partitions[2].batches;
   batches.erase(batches.begin() + 1);
@@ -206,7 +218,7 @@ TEST_F(Loads, AConsumerNoticesAHole) {
   EXPECT_NE(outcome.error().message.find("t partition 2"), std::string::npos);
 }
 
-TEST_F(Loads, EndToEndSeesEachRecordOnce) {
+TEST_F(Loads, end_to_end_sees_each_record_once) {
   ASSERT_TRUE(raw({.topic = "t", .batch_bytes = 1 << 10, .amount = {.bytes = 20 << 10}}));
   const ProduceOptions options{.topic = "t",
                                .payload = {.value_bytes = 100},
@@ -227,7 +239,7 @@ TEST_F(Loads, EndToEndSeesEachRecordOnce) {
   EXPECT_GT(outcome->consumed.latency.percentile(0.95), Duration(9ms));
 }
 
-TEST_F(Loads, ConnectionsAreHeldAndOthersComeAndGo) {
+TEST_F(Loads, connections_are_held_and_others_come_and_go) {
   const ConnectOptions options{
       .bootstrap = {{"broker", 9092}}, .connections = 100, .hold = 2s, .per_second = 50};
   int held = 0;

@@ -16,7 +16,7 @@ constexpr std::string_view kAgents[] = {
 constexpr std::string_view kCountries[] = {"DE", "FR", "US", "BR", "JP", "IN", "GB", "PL"};
 constexpr std::string_view kLevels[] = {"INFO", "INFO", "INFO", "INFO", "DEBUG", "WARN", "ERROR"};
 
-/// Early ones more often.
+/// Picks a word, preferring early ones.
 template <std::size_t N>
 std::string_view pick(const std::string_view (&words)[N], rt::Random& random) {
   return words[random.below(random.below(N) + 1)];

@@ -29,9 +29,9 @@ class Payload {
  public:
   Payload(const PayloadOptions& options, std::uint64_t seed);
 
-  /// Valid as long as the Payload.
+  /// Returns the next value, which is valid as long as the Payload.
   Bytes value();
-  /// Nothing without keys. Valid until the next call.
+  /// Returns the next key, valid until the next call, or nothing if records have no keys.
   std::optional<std::string_view> key();
 
  private:
@@ -40,7 +40,7 @@ class Payload {
   PayloadOptions options_;
   rt::SeededRandom random_;
   std::vector<std::byte> corpus_;
-  /// Of key i and all before it, for Zipf's law; the last is 1.
+  /// The summed probability of key i and all before it, for Zipf's law; the last is 1.
   std::vector<double> cumulated_;
   std::string key_;
 };

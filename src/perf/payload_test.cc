@@ -20,7 +20,7 @@ double zstd_ratio(Payload& payload) {
   return static_cast<double>(records.size()) / static_cast<double>(packed->size());
 }
 
-TEST(Payload, TextCompressesAsLogsDoAndRandomBytesDoNot) {
+TEST(Payload, text_compresses_as_logs_do_and_random_bytes_do_not) {
   for (std::size_t size : {100u, 1024u}) {
     Payload text({.value_bytes = size}, 1);
     const double ratio = zstd_ratio(text);
@@ -31,7 +31,7 @@ TEST(Payload, TextCompressesAsLogsDoAndRandomBytesDoNot) {
   EXPECT_LT(zstd_ratio(random), 1.01);
 }
 
-TEST(Payload, EqualSeedsGiveEqualBytes) {
+TEST(Payload, equal_seeds_give_equal_bytes) {
   Payload one({.keys = KeyKind::zipf}, 5), two({.keys = KeyKind::zipf}, 5), three({}, 6);
   for (int i = 0; i < 10; ++i) {
     Bytes a = one.value(), b = two.value();
@@ -42,7 +42,7 @@ TEST(Payload, EqualSeedsGiveEqualBytes) {
   }
 }
 
-TEST(Payload, KeysFollowTheirDistribution) {
+TEST(Payload, keys_follow_their_distribution) {
   std::map<std::string, int> uniform, zipf;
   Payload even({.value_bytes = 1, .keys = KeyKind::uniform, .key_count = 100}, 1);
   Payload uneven({.value_bytes = 1, .keys = KeyKind::zipf, .key_count = 100}, 1);

@@ -1,4 +1,6 @@
 // One Produce request of the load program: its shape, and the check of its answer.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include <string>

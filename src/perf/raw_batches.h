@@ -37,13 +37,13 @@ class RawBatches {
   static Result<RawBatches> make(const RawBatchOptions& options);
 
   std::size_t size() const { return batches_.size(); }
-  /// Number `i`, as it was encoded.
+  /// Returns batch `i` as it was encoded.
   BytesChain plain(std::size_t i) const { return batches_[i].whole; }
-  /// The same with a sequence.
+  /// Returns batch `i` with a header that carries `sequence`.
   BytesChain stamped(std::size_t i, const Sequence& sequence) const;
   std::int32_t records(std::size_t i) const { return batches_[i].records; }
   std::size_t bytes(std::size_t i) const { return batches_[i].whole.size(); }
-  /// Keys and values.
+  /// The size of the keys and values in batch `i`.
   std::size_t payload_bytes(std::size_t i) const { return batches_[i].payload_bytes; }
 
  private:

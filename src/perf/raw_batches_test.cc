@@ -24,7 +24,7 @@ record::BatchInfo validated(const BytesChain& batch) {
   return info ? *info : record::BatchInfo();
 }
 
-TEST(RawBatches, HoldAsManyRecordsAsFit) {
+TEST(RawBatches, hold_as_many_records_as_fit) {
   RawBatches batches = made({.payload = {.value_bytes = 100}, .batch_bytes = 4096});
   EXPECT_GT(batches.size(), 1u);
   for (std::size_t i = 0; i < batches.size(); ++i) {
@@ -38,12 +38,12 @@ TEST(RawBatches, HoldAsManyRecordsAsFit) {
   EXPECT_NE(batches.plain(0), batches.plain(1));
 }
 
-TEST(RawBatches, ARecordThatIsLargerThanTheBatchGoesAlone) {
+TEST(RawBatches, a_record_that_is_larger_than_the_batch_goes_alone) {
   RawBatches batches = made({.payload = {.value_bytes = 1000}, .batch_bytes = 1});
   EXPECT_EQ(batches.records(0), 1);
 }
 
-TEST(RawBatches, AStampedBatchHasItsSequenceAndAGoodChecksum) {
+TEST(RawBatches, a_stamped_batch_has_its_sequence_and_a_good_checksum) {
   RawBatches batches = made({.batch_bytes = 64 << 10});
   const Sequence sequence{ProducerId(4711), ProducerEpoch(3), 1'000'000};
   for (std::size_t i = 0; i < batches.size(); ++i) {
@@ -58,7 +58,7 @@ TEST(RawBatches, AStampedBatchHasItsSequenceAndAGoodChecksum) {
   }
 }
 
-TEST(RawBatches, RecordsCanBeReadBack) {
+TEST(RawBatches, records_can_be_read_back) {
   RawBatches batches =
       made({.payload = {.value_bytes = 50, .keys = KeyKind::uniform, .key_count = 3},
             .batch_bytes = 2048,
@@ -77,7 +77,7 @@ TEST(RawBatches, RecordsCanBeReadBack) {
   EXPECT_EQ(records, batches.records(0));
 }
 
-TEST(RawBatches, SequencesStartAgainAfterTheLast) {
+TEST(RawBatches, sequences_start_again_after_the_last) {
   EXPECT_EQ(advance_sequence(5, 3), 8);
   EXPECT_EQ(advance_sequence(INT32_MAX, 1), 0);
   EXPECT_EQ(advance_sequence(INT32_MAX - 1, 5), 3);

@@ -4,6 +4,8 @@
 // Each connection has `window` workers; a worker takes the next request when its last one was
 // answered. With a rate, request n is due at its time whatever happened before, and its latency
 // counts from there. The first error ends the run.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include <vector>
@@ -17,10 +19,10 @@ namespace weir::perf {
 
 class RawProducer {
  public:
-  /// All outlive it.
+  /// The arguments outlive the producer.
   RawProducer(Links& links, const ProduceOptions& options);
 
-  /// Once. Errors: those of the broker and of the connections.
+  /// Runs the load, once. Errors: those of the broker and of the connections.
   rt::Task<Result<Outcome>> run();
 
  private:
@@ -47,7 +49,7 @@ class RawProducer {
   rt::Task<void> work(Lane& lane);
   Parcel next_parcel(Lane& lane);
   bool goes_on() const;
-  /// Of keys and values, in a usual request.
+  /// The size of the keys and values in a usual request.
   std::size_t request_payload() const;
 
   Links& links_;

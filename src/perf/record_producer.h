@@ -5,6 +5,8 @@
 // them. A batch is complete when it is full or has lingered; each connection sends what is
 // complete, one batch per partition and request, as long as fewer than `window` requests are
 // unanswered. Every record's latency counts from when it was due. The first error ends the run.
+//
+// Tests: load_test.cc.
 #pragma once
 
 #include <deque>
@@ -22,13 +24,11 @@ namespace weir::perf {
 
 class RecordProducer {
  public:
-  /// All outlive it.
+  /// The arguments outlive the producer.
   RecordProducer(Links& links, const ProduceOptions& options);
 
-  /// Once. Errors: those of encoding, of the broker and of the connections.
+  /// Runs the load, once. Errors: those of encoding, of the broker and of the connections.
   rt::Task<Result<Outcome>> run();
-  /// Acknowledged so far.
-  std::uint64_t records_done() const { return outcome_.records; }
 
  private:
   struct Lane;
@@ -42,7 +42,7 @@ class RecordProducer {
     PartitionIndex index;
     Lane* lane = nullptr;
     std::unique_ptr<Batch> open;
-    /// Of `open`; tells what lingers from what has been sealed meanwhile.
+    /// The number of the open batch; it tells a lingering batch from one that was sealed meanwhile.
     std::uint64_t open_number = 0;
     std::deque<std::unique_ptr<Batch>> sealed;
     bool is_ready = false;
@@ -59,7 +59,7 @@ class RecordProducer {
     ProducerIdentity producer;
     /// Partitions with sealed batches.
     std::deque<Partition*> ready;
-    /// In order of time, for all linger equally long.
+    /// The open batches in order of their deadlines, since all linger equally long.
     std::deque<Lingering> lingering;
     std::size_t in_flight = 0;
     rt::Event changed;
@@ -92,7 +92,7 @@ class RecordProducer {
   rt::SeededRandom random_;
   std::vector<std::byte> stamped_value_;
   std::deque<Lane> lanes_;
-  /// By index.
+  /// The partitions, ordered by index.
   std::vector<Partition> partitions_;
   Partition* sticky_ = nullptr;
   std::uint64_t batches_opened_ = 0;

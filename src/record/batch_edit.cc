@@ -38,12 +38,17 @@ Checked<Offset> stamp_region(MutableBytes region, const Stamp& first) {
   }
 }
 
+void set_max_timestamp(MutableBytes batch, WallMillis greatest) {
+  ENSURE(batch.size() >= batch_header_bytes);
+  store_be<std::int64_t>(batch, at::max_timestamp, greatest.value);
+  set_checksum(batch);
+}
+
 void set_log_append_time(MutableBytes batch, WallMillis now) {
   ENSURE(batch.size() >= batch_header_bytes);
   auto attributes = load_be<std::uint16_t>(batch, at::attributes);
   store_be<std::uint16_t>(batch, at::attributes, attributes | attribute::log_append_time);
-  store_be<std::int64_t>(batch, at::max_timestamp, now.value);
-  set_checksum(batch);
+  set_max_timestamp(batch, now);
 }
 
 Result<Buffer> recompress_batch(const BatchView& batch, const Recompression& target) {

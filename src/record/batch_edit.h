@@ -15,13 +15,17 @@ struct Stamp {
   LeaderEpoch leader_epoch;
 };
 
-/// Leaves the checksum valid. `batch` holds at least a header (a BatchView was made of it).
+/// Writes base offset and leader epoch, which leaves the checksum valid. `batch` holds at least a
+/// header (a BatchView was made of it).
 void stamp_batch(MutableBytes batch, const Stamp& stamp);
 
 /// Stamps all batches of a region with dense offsets from `first.base_offset` on; returns the
 /// offset behind the last. If the region is malformed, what stands before that place is stamped.
 /// Only for regions as they were received: compacted ones have holes, and final offsets already.
 Checked<Offset> stamp_region(MutableBytes region, const Stamp& first);
+
+/// Sets the max timestamp and the checksum. `batch` is exactly one batch.
+void set_max_timestamp(MutableBytes batch, WallMillis greatest);
 
 /// Makes `now` the time of all records (`message.timestamp.type=LogAppendTime`): sets the attribute
 /// and the max timestamp, and the checksum. `batch` is exactly one batch.

@@ -10,7 +10,7 @@ namespace {
 
 using codec::Codec;
 
-TEST(StampBatch, LeavesTheChecksumGood) {
+TEST(StampBatch, leaves_the_checksum_good) {
   auto bytes = test::mixed(Codec::gzip);
   stamp_batch(bytes, {Offset(1'000'000'000'000), LeaderEpoch(12)});
   auto batch = BatchView::front_of(bytes);
@@ -19,7 +19,7 @@ TEST(StampBatch, LeavesTheChecksumGood) {
   EXPECT_TRUE(batch->checksum_ok());
 }
 
-TEST(StampRegion, GivesDenseOffsets) {
+TEST(StampRegion, gives_dense_offsets) {
   auto region = test::simple();
   auto second = test::mixed(Codec::none), third = test::simple();
   region.insert(region.end(), second.begin(), second.end());
@@ -37,7 +37,7 @@ TEST(StampRegion, GivesDenseOffsets) {
   EXPECT_EQ(stamp_region(MutableBytes(), {Offset(50), LeaderEpoch(4)}), Offset(50));
 }
 
-TEST(StampRegion, RefusesWhatItCannotWalk) {
+TEST(StampRegion, refuses_what_it_cannot_walk) {
   auto region = test::simple();
   region.push_back(std::byte{1});
   EXPECT_EQ(stamp_region(region, {}).error(), BatchError::cut_off);
@@ -49,13 +49,13 @@ TEST(StampRegion, RefusesWhatItCannotWalk) {
   EXPECT_EQ(stamp_region(last, {end, LeaderEpoch(0)}).error(), BatchError::bad_count);
 }
 
-TEST(SetLogAppendTime, GivesWhatKafkaWrites) {
+TEST(SetLogAppendTime, gives_what_kafka_writes) {
   auto bytes = test::simple({.leader_epoch = LeaderEpoch(7)});
   set_log_append_time(bytes, WallMillis(test::kT0 + 99));
   EXPECT_EQ(to_hex(bytes), to_hex(test::golden("log_append_time")));
 }
 
-TEST(RecompressBatch, GivesTheBatchOfTheOtherCodec) {
+TEST(RecompressBatch, gives_the_batch_of_the_other_codec) {
   for (Codec from : {Codec::none, Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd})
     for (Codec to : {Codec::none, Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd}) {
       auto source = test::mixed(from);
@@ -65,7 +65,7 @@ TEST(RecompressBatch, GivesTheBatchOfTheOtherCodec) {
     }
 }
 
-TEST(RecompressBatch, ReportsWhatItCannotDo) {
+TEST(RecompressBatch, reports_what_it_cannot_do) {
   auto good = test::large(Codec::zstd);
   auto bounded =
       recompress_batch(*BatchView::front_of(good), {.codec = Codec::lz4, .records_bytes_max = 10});

@@ -3,6 +3,8 @@
 // The produce path may refuse at line rate, so that a refusal costs no allocation; and `broker/`
 // must choose one of Kafka's codes for each reason, with a table that a test can walk. Elsewhere
 // `to_error` turns it into an ordinary Error.
+//
+// Tests: validate_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +39,7 @@ enum class BatchError : std::uint8_t {
 inline constexpr std::uint8_t batch_error_count =
     static_cast<std::uint8_t>(BatchError::records_too_large) + 1;
 
-/// One sentence for people, without a full stop.
+/// Describes the error in one sentence for people, without a full stop.
 std::string_view describe(BatchError error);
 Error to_error(BatchError error);
 

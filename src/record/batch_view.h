@@ -23,14 +23,14 @@ class BatchView {
   /// bad_magic, bad_length.
   static Checked<BatchView> front_of(Bytes bytes);
 
-  /// Exactly the batch.
+  /// The bytes of the batch, and nothing after it.
   Bytes bytes() const { return bytes_; }
   std::size_t size() const { return bytes_.size(); }
   /// What follows the header; compressed if there is a codec.
   Bytes records() const { return bytes_.subspan(at::records); }
 
   Offset base_offset() const { return Offset(load_be<std::int64_t>(bytes_, at::base_offset)); }
-  /// Of the last record, or of the last that was there before compaction.
+  /// The offset of the last record, or of the last that was there before compaction.
   Offset last_offset() const;
   LeaderEpoch leader_epoch() const {
     return LeaderEpoch(load_be<std::int32_t>(bytes_, at::leader_epoch));
@@ -39,7 +39,7 @@ class BatchView {
   std::int32_t last_offset_delta() const {
     return load_be<std::int32_t>(bytes_, at::last_offset_delta);
   }
-  /// -1 if there is none.
+  /// The time that the records' deltas count from, or -1 if there is none.
   WallMillis base_timestamp() const {
     return WallMillis(load_be<std::int64_t>(bytes_, at::base_timestamp));
   }
@@ -57,7 +57,7 @@ class BatchView {
   std::int32_t record_count() const { return load_be<std::int32_t>(bytes_, at::record_count); }
 
   std::uint16_t attributes() const { return load_be<std::uint16_t>(bytes_, at::attributes); }
-  /// Nothing for the unassigned values.
+  /// The batch's codec, or nothing if the attribute bits have an unassigned value.
   std::optional<codec::Codec> codec() const {
     return codec::codec_of_attribute(attributes() & attribute::codec_mask);
   }
@@ -69,10 +69,10 @@ class BatchView {
   bool control() const { return attributes() & attribute::control; }
   bool has_delete_horizon() const { return attributes() & attribute::delete_horizon; }
 
-  /// One pass over the batch.
+  /// Verifies the CRC32C, in one pass over the batch.
   bool checksum_ok() const;
-  /// The CRC32C of bytes whose checksum is `previous` with this batch behind them, all of it, for a
-  /// batch whose own checksum was verified: the records of a long batch are not read again.
+  /// Extends the CRC32C `previous` by this whole batch. The batch's own checksum must have been
+  /// verified, because the records of a long batch are not read again.
   std::uint32_t checksum_after(std::uint32_t previous) const;
 
  private:

@@ -14,7 +14,7 @@ std::vector<std::byte> operator+(std::vector<std::byte> a, const std::vector<std
   return a;
 }
 
-TEST(BatchView, ReadsEveryFieldOfTheHeader) {
+TEST(BatchView, reads_every_field_of_the_header) {
   auto bytes = simple({.base_offset = Offset(100),
                        .leader_epoch = LeaderEpoch(5),
                        .codec = codec::Codec::lz4,
@@ -43,14 +43,14 @@ TEST(BatchView, ReadsEveryFieldOfTheHeader) {
   EXPECT_TRUE(batch->checksum_ok());
 }
 
-TEST(BatchView, EveryTruncationIsRefused) {
+TEST(BatchView, every_truncation_is_refused) {
   auto bytes = simple();
   EXPECT_EQ(BatchView::front_of(Bytes()).error(), BatchError::empty);
   for (std::size_t size = 1; size < bytes.size(); ++size)
     EXPECT_EQ(BatchView::front_of(Bytes(bytes).first(size)).error(), BatchError::cut_off) << size;
 }
 
-TEST(BatchView, RefusesOtherFormatsAndLengths) {
+TEST(BatchView, refuses_other_formats_and_lengths) {
   for (int magic : {0, 1, 3, -1}) {
     auto bytes = simple();
     store_be<std::int8_t>(bytes, at::magic, static_cast<std::int8_t>(magic));
@@ -66,7 +66,7 @@ TEST(BatchView, RefusesOtherFormatsAndLengths) {
   EXPECT_EQ(BatchView::front_of(bytes).error(), BatchError::cut_off);
 }
 
-TEST(BatchView, AnyFlippedBitBehindTheChecksumIsFound) {
+TEST(BatchView, any_flipped_bit_behind_the_checksum_is_found) {
   const auto original = test::mixed(codec::Codec::none);
   for (std::size_t bit = at::crc * 8; bit < original.size() * 8; ++bit) {
     auto bytes = original;
@@ -77,7 +77,7 @@ TEST(BatchView, AnyFlippedBitBehindTheChecksumIsFound) {
   }
 }
 
-TEST(BatchView, TheChecksumBehindOtherBytesIsThatOfReadingItAll) {
+TEST(BatchView, the_checksum_behind_other_bytes_is_that_of_reading_it_all) {
   for (std::size_t value : {1u, 15'000u, 16'384u, 70'000u, 1'000'003u}) {
     std::string filling(value, 'v');
     BatchBuilder builder({.leader_epoch = LeaderEpoch(7)});
@@ -90,13 +90,13 @@ TEST(BatchView, TheChecksumBehindOtherBytesIsThatOfReadingItAll) {
   }
 }
 
-TEST(BatchView, OverflowingOffsetsDoNoHarm) {
+TEST(BatchView, overflowing_offsets_do_no_harm) {
   auto bytes = simple({.base_offset = Offset(std::numeric_limits<std::int64_t>::max() - 1)});
   store_be<std::int32_t>(bytes, at::last_offset_delta, 2147483647);
   EXPECT_LT(BatchView::front_of(bytes)->last_offset().value, 0);
 }
 
-TEST(BatchIterator, WalksARegionAndSaysWhereItIs) {
+TEST(BatchIterator, walks_a_region_and_says_where_it_is) {
   auto first = simple(), second = test::mixed(codec::Codec::zstd);
   auto region = first + second;
   BatchIterator batches(region);
@@ -109,7 +109,7 @@ TEST(BatchIterator, WalksARegionAndSaysWhereItIs) {
   EXPECT_FALSE(batches.next()->has_value());
 }
 
-TEST(BatchIterator, StaysAtAnError) {
+TEST(BatchIterator, stays_at_an_error) {
   auto first = simple();
   auto region = first + test::bytes_of({1, 2, 3});
   BatchIterator batches(region);
@@ -122,11 +122,11 @@ TEST(BatchIterator, StaysAtAnError) {
   EXPECT_EQ(batches.position(), first.size());
 }
 
-TEST(BatchIterator, AnEmptyRegionHasNoBatches) {
+TEST(BatchIterator, an_empty_region_has_no_batches) {
   EXPECT_FALSE(BatchIterator(Bytes()).next()->has_value());
 }
 
-TEST(BatchError, EachHasItsOwnSentence) {
+TEST(BatchError, each_has_its_own_sentence) {
   std::vector<std::string_view> seen;
   for (std::uint8_t i = 0; i < batch_error_count; ++i) {
     auto error = static_cast<BatchError>(i);

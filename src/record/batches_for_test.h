@@ -17,16 +17,20 @@ inline constexpr std::int64_t kT0 = 1'700'000'000'000;
 
 inline std::vector<std::byte> copy(Bytes bytes) { return {bytes.begin(), bytes.end()}; }
 
+inline std::vector<std::byte> from_hex(const std::string& digits) {
+  std::vector<std::byte> bytes;
+  for (std::size_t i = 0; i + 1 < digits.size(); i += 2)
+    bytes.push_back(static_cast<std::byte>(std::stoi(digits.substr(i, 2), nullptr, 16)));
+  return bytes;
+}
+
 /// A case of tests/record/java/GoldenBatches.java; empty if the file is missing.
 inline std::vector<std::byte> golden(std::string_view name) {
   std::ifstream file(std::filesystem::path(WEIR_RECORD_TESTDATA) / (std::string(name) + ".hex"));
   std::string digits;
   for (char c; file.get(c);)
     if (std::isxdigit(static_cast<unsigned char>(c))) digits.push_back(c);
-  std::vector<std::byte> bytes;
-  for (std::size_t i = 0; i + 1 < digits.size(); i += 2)
-    bytes.push_back(static_cast<std::byte>(std::stoi(digits.substr(i, 2), nullptr, 16)));
-  return bytes;
+  return from_hex(digits);
 }
 
 inline std::vector<std::byte> finished(BatchBuilder builder) {

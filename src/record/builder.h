@@ -32,7 +32,8 @@ struct BatchOptions {
   std::optional<WallMillis> delete_horizon;
   /// Compaction keeps the range of a batch though its last records, or all, are gone.
   std::int32_t last_offset_delta_min = -1;
-  /// Of the batch, before compression too; no more than the limit of the layer.
+  /// The size limit of the batch, which also applies before compression. It may not exceed the
+  /// layer's limit.
   std::size_t batch_bytes_max = limits::batch_bytes_max;
 };
 
@@ -54,16 +55,16 @@ class BatchBuilder {
     ENSURE(options.batch_bytes_max <= limits::batch_bytes_max);
   }
 
-  /// At the offset behind the last one.
+  /// Appends a record at the next offset.
   void append(const NewRecord& record);
-  /// At this offset, which must be above the last one (compaction leaves holes).
+  /// Appends a record at this offset, which must be above the last one (compaction leaves holes).
   void append_at(Offset offset, const NewRecord& record);
 
   std::int32_t records() const { return count_; }
   /// Size of the batch if it is not compressed.
   std::size_t bytes_uncompressed() const { return batch_header_bytes + encoded_.size(); }
 
-  /// Errors: too_large, invalid_argument for the level. The builder is used up.
+  /// Encodes the batch and uses the builder up. Errors: too_large, invalid_argument for the level.
   Result<Buffer> finish() &&;
 
  private:

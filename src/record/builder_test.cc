@@ -70,7 +70,7 @@ std::vector<Owned> read_all(Bytes bytes) {
   }
 }
 
-TEST(BatchBuilder, WhatIsBuiltIsRead) {
+TEST(BatchBuilder, what_is_built_is_read) {
   const unsigned seed = std::random_device{}();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   std::mt19937_64 random(seed);
@@ -97,14 +97,14 @@ TEST(BatchBuilder, WhatIsBuiltIsRead) {
   }
 }
 
-TEST(BatchBuilder, KnowsItsSizeBeforeCompression) {
+TEST(BatchBuilder, knows_its_size_before_compression) {
   BatchBuilder builder({});
   builder.append({.timestamp = WallMillis(1), .key = as_bytes("key")});
   std::size_t size = builder.bytes_uncompressed();
   EXPECT_EQ(test::finished(std::move(builder)).size(), size);
 }
 
-TEST(BatchBuilder, KeepsTheRangeOfACompactedBatch) {
+TEST(BatchBuilder, keeps_the_range_of_a_compacted_batch) {
   BatchBuilder builder({.base_offset = Offset(100), .last_offset_delta_min = 9});
   builder.append_at(Offset(103), {.timestamp = WallMillis(1)});
   auto bytes = test::finished(std::move(builder));
@@ -112,7 +112,7 @@ TEST(BatchBuilder, KeepsTheRangeOfACompactedBatch) {
   EXPECT_EQ(BatchView::front_of(bytes)->record_count(), 1);
 }
 
-TEST(BatchBuilder, ReportsABadLevel) {
+TEST(BatchBuilder, reports_a_bad_level) {
   BatchBuilder builder({.codec = Codec::gzip, .level = 77});
   builder.append({});
   auto outcome = std::move(builder).finish();
@@ -120,7 +120,7 @@ TEST(BatchBuilder, ReportsABadLevel) {
   EXPECT_TRUE(outcome.error().is(ErrorCode::invalid_argument));
 }
 
-TEST(BatchBuilder, ReportsABatchBeyondItsLimit) {
+TEST(BatchBuilder, reports_a_batch_beyond_its_limit) {
   std::string value(100, 'x');
   auto outcome_with = [&](std::size_t limit) {
     BatchBuilder builder({.batch_bytes_max = limit});

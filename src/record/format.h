@@ -5,6 +5,8 @@
 // can stamp them without touching the checksum. The records behind the header are one compressed
 // string, or plain; each is {length, attributes, timestamp delta, offset delta, key, value,
 // headers} in zigzag varints.
+//
+// Tests: golden_test.cc.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +32,8 @@ inline constexpr std::size_t records = 61;
 }  // namespace at
 
 inline constexpr std::size_t batch_header_bytes = at::records;
-/// Length, attributes, both deltas, absent key and value, no headers: a byte each.
+/// The smallest record has length, attributes, both deltas, absent key and value, no headers: a
+/// byte each.
 inline constexpr std::size_t record_bytes_min = 7;
 /// What stands before the part that the length field counts.
 inline constexpr std::size_t batch_prefix_bytes = at::leader_epoch;
@@ -47,9 +50,9 @@ inline constexpr std::uint16_t delete_horizon = 0x40;
 
 enum class TimestampType : std::uint8_t { create_time = 0, log_append_time = 1 };
 
-/// A record or batch without a timestamp.
+/// Marks a record or batch without a timestamp.
 inline constexpr std::int64_t no_timestamp = -1;
-/// A batch of a producer without a sequence.
+/// Marks a batch of a producer without a sequence.
 inline constexpr std::int32_t no_sequence = -1;
 
 }  // namespace weir::record

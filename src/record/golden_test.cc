@@ -48,7 +48,7 @@ std::string header_without_size_and_crc(Bytes batch) {
          to_hex(batch.subspan(at::attributes, at::records - at::attributes));
 }
 
-TEST(Golden, UncompressedBatchesAreEqualByteForByte) {
+TEST(Golden, uncompressed_batches_are_equal_byte_for_byte) {
   EXPECT_EQ(to_hex(test::mixed(Codec::none)), to_hex(golden("mixed_none")));
   EXPECT_EQ(to_hex(test::simple({.leader_epoch = LeaderEpoch(7),
                                  .timestamp_type = TimestampType::log_append_time,
@@ -65,7 +65,7 @@ TEST(Golden, UncompressedBatchesAreEqualByteForByte) {
             to_hex(golden("delete_horizon")));
 }
 
-TEST(Golden, CompressedBatchesHoldTheSameRecordsAndHeaders) {
+TEST(Golden, compressed_batches_hold_the_same_records_and_headers) {
   for (Codec codec : kCodecs) {
     SCOPED_TRACE(to_string(codec));
     auto theirs = golden("mixed_" + std::string(to_string(codec)));
@@ -78,7 +78,7 @@ TEST(Golden, CompressedBatchesHoldTheSameRecordsAndHeaders) {
   }
 }
 
-TEST(Golden, BatchesOfManyBlocksAreRead) {
+TEST(Golden, batches_of_many_blocks_are_read) {
   for (Codec codec : kCodecs) {
     if (codec == Codec::none) continue;
     auto theirs = golden("large_" + std::string(to_string(codec)));
@@ -87,7 +87,7 @@ TEST(Golden, BatchesOfManyBlocksAreRead) {
   }
 }
 
-TEST(Golden, ProducedBatchesPassValidation) {
+TEST(Golden, produced_batches_pass_validation) {
   BatchRules rules{.timestamps = {.now = WallMillis(test::kT0)}};
   for (Codec codec : kCodecs) {
     auto info = validate_batch(golden("mixed_" + std::string(to_string(codec))), rules);
@@ -102,17 +102,17 @@ TEST(Golden, ProducedBatchesPassValidation) {
   }
 }
 
-TEST(Golden, LogAppendTimeIsTheTimeOfEveryRecord) {
+TEST(Golden, log_append_time_is_the_time_of_every_record) {
   EXPECT_EQ(records_of(golden("log_append_time")),
             (std::vector<std::string>{"0 @1700000000099 'k' 'v'", "1 @1700000000099 'k' null"}));
 }
 
-TEST(Golden, ADeleteHorizonDoesNotMoveTimestamps) {
+TEST(Golden, a_delete_horizon_does_not_move_timestamps) {
   EXPECT_EQ(records_of(golden("delete_horizon")),
             (std::vector<std::string>{"0 @1700000000000 'k' 'v'", "1 @1700000000005 'k' null"}));
 }
 
-TEST(Golden, MarkersAreEqualByteForByteAndRead) {
+TEST(Golden, markers_are_equal_byte_for_byte_and_read) {
   for (MarkerType type : {MarkerType::commit, MarkerType::abort}) {
     Marker marker{.type = type,
                   .offset = Offset(1234),
@@ -129,7 +129,7 @@ TEST(Golden, MarkersAreEqualByteForByteAndRead) {
   }
 }
 
-TEST(Golden, OrdinaryBatchesAreNoMarkers) {
+TEST(Golden, ordinary_batches_are_no_markers) {
   auto read = read_marker(*BatchView::front_of(golden("transactional")));
   ASSERT_TRUE(read.has_value());
   EXPECT_FALSE(read->has_value());

@@ -3,6 +3,8 @@
 // A marker takes one offset. weir keeps it as state and writes it as a control batch when somebody
 // reads; consumers take commit or abort from it. Key: int16 version, int16 type; value: int16
 // version, int32 coordinator epoch.
+//
+// Tests: golden_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +30,7 @@ struct Marker {
 
 Buffer build_marker(const Marker& marker);
 
-/// Nothing if `batch` is not a control batch, or controls something else.
+/// Reads the marker. Returns nothing if `batch` is not a control batch, or controls something else.
 Checked<std::optional<Marker>> read_marker(const BatchView& batch);
 
 }  // namespace weir::record

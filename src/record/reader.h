@@ -28,7 +28,7 @@ class HeadersView {
   HeadersView(Bytes encoded, std::int32_t count) : cursor_(encoded), count_(count) {}
 
   std::int32_t count() const { return count_; }
-  /// A copy walks by itself; this one is used up.
+  /// Returns the next header and advances this view; a copy advances independently.
   std::optional<HeaderView> next();
 
  private:
@@ -39,7 +39,7 @@ class HeadersView {
 struct RecordView {
   Offset offset;
   std::int32_t offset_delta = 0;
-  /// The batch's max timestamp where the broker set the time.
+  /// The record's timestamp, or the batch's max timestamp where the broker set the time.
   WallMillis timestamp;
   std::optional<Bytes> key;
   std::optional<Bytes> value;
@@ -50,14 +50,15 @@ struct RecordView {
 
 class RecordReader {
  public:
-  /// Decompresses. Fails with unknown_codec, undecodable, records_too_large, bad_count.
+  /// Opens a batch, decompressing it if need be. Fails with unknown_codec, undecodable,
+  /// records_too_large, bad_count.
   static Checked<RecordReader> open(const BatchView& batch,
                                     std::size_t records_bytes_max = limits::records_bytes_max);
 
   /// The next record; nothing at the end. Fails with malformed_record or bad_offset_delta, and then
   /// every call fails with malformed_record.
   Checked<std::optional<RecordView>> next();
-  /// Of all records together, decompressed, whatever has been read of them.
+  /// The decompressed size of all records, however many have been read.
   std::size_t records_bytes() const { return records_bytes_; }
 
  private:

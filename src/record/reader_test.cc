@@ -35,11 +35,11 @@ std::optional<BatchError> failure_of_records(std::initializer_list<int> records,
 }
 
 // Length 6 (zigzag 12): attributes, timestamp delta, offset delta, null key, null value, 0 headers.
-TEST(RecordReader, ReadsTheSmallestRecord) {
+TEST(RecordReader, reads_the_smallest_record) {
   EXPECT_EQ(failure_of_records({12, 0, 0, 0, 1, 1, 0}), std::nullopt);
 }
 
-TEST(RecordReader, RefusesRecordsThatDoNotFit) {
+TEST(RecordReader, refuses_records_that_do_not_fit) {
   const auto malformed = BatchError::malformed_record;
   EXPECT_EQ(failure_of_records({}), malformed);                                // no record at all
   EXPECT_EQ(failure_of_records({12, 0, 0, 0, 1, 1, 0}, 2), malformed);         // one is missing
@@ -56,13 +56,13 @@ TEST(RecordReader, RefusesRecordsThatDoNotFit) {
   EXPECT_EQ(failure_of_records({18, 0, 0, 0, 1, 1, 2, 2, 97, 3}), malformed);  // header value -2
 }
 
-TEST(RecordReader, RefusesAHostileHeaderCountAtOnce) {
+TEST(RecordReader, refuses_a_hostile_header_count_at_once) {
   // 2^30 headers in a record of ten bytes.
   EXPECT_EQ(failure_of_records({20, 0, 0, 0, 1, 1, 128, 128, 128, 128, 8}),
             BatchError::malformed_record);
 }
 
-TEST(RecordReader, RefusesOffsetsThatDoNotRiseInsideTheRange) {
+TEST(RecordReader, refuses_offsets_that_do_not_rise_inside_the_range) {
   const auto refused = BatchError::bad_offset_delta;
   EXPECT_EQ(failure_of_records({12, 0, 0, 1, 1, 1, 0}), refused);  // -1
   EXPECT_EQ(failure_of_records({12, 0, 0, 2, 1, 1, 0}), refused);  // 1, where 0 is the last
@@ -70,7 +70,7 @@ TEST(RecordReader, RefusesOffsetsThatDoNotRiseInsideTheRange) {
   EXPECT_EQ(failure_of_records({12, 0, 0, 0, 1, 1, 0, 12, 0, 0, 2, 1, 1, 0}, 2), std::nullopt);
 }
 
-TEST(RecordReader, TakesABatchThatCompactionEmptied) {
+TEST(RecordReader, takes_a_batch_that_compaction_emptied) {
   for (Codec codec : {Codec::none, Codec::zstd}) {
     BatchBuilder builder({.codec = codec, .last_offset_delta_min = 9});
     auto bytes = test::finished(std::move(builder));
@@ -79,7 +79,7 @@ TEST(RecordReader, TakesABatchThatCompactionEmptied) {
   }
 }
 
-TEST(RecordReader, BoundsWhatIsDecompressed) {
+TEST(RecordReader, bounds_what_is_decompressed) {
   for (Codec codec : {Codec::none, Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd}) {
     auto bytes = test::large(codec);
     auto reader = RecordReader::open(*BatchView::front_of(bytes));
@@ -89,7 +89,7 @@ TEST(RecordReader, BoundsWhatIsDecompressed) {
   }
 }
 
-TEST(RecordReader, NamesWhatItCannotDecompress) {
+TEST(RecordReader, names_what_it_cannot_decompress) {
   for (std::uint16_t codec : {1, 2, 3, 4})
     EXPECT_EQ(failure(test::raw_batch({.records = bytes_of({9, 9, 9}), .attributes = codec})),
               BatchError::undecodable);
@@ -97,13 +97,13 @@ TEST(RecordReader, NamesWhatItCannotDecompress) {
   EXPECT_EQ(failure(test::raw_batch({.count = -1})), BatchError::bad_count);
 }
 
-TEST(RecordReader, AbsurdTimestampsWrapAround) {
+TEST(RecordReader, absurd_timestamps_wrap_around) {
   auto bytes = test::simple();
   store_be<std::int64_t>(bytes, at::base_timestamp, std::numeric_limits<std::int64_t>::max());
   EXPECT_EQ(failure(bytes), std::nullopt);
 }
 
-TEST(RecordReader, EveryTruncationOfTheRecordsIsRefused) {
+TEST(RecordReader, every_truncation_of_the_records_is_refused) {
   const auto whole = test::mixed(Codec::none);
   auto records = BatchView::front_of(whole)->records();
   for (std::size_t size = 0; size < records.size(); ++size)
@@ -111,7 +111,7 @@ TEST(RecordReader, EveryTruncationOfTheRecordsIsRefused) {
               BatchError::malformed_record);
 }
 
-TEST(RecordReader, DamageBehindAGoodChecksumNeverCrashes) {
+TEST(RecordReader, damage_behind_a_good_checksum_never_crashes) {
   const unsigned seed = std::random_device{}();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   std::mt19937 random(seed);

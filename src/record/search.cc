@@ -1,17 +1,20 @@
 #include "record/search.h"
 
-#include <algorithm>
+#include <limits>
 
 #include "record/reader.h"
 
 namespace weir::record {
 namespace {
 
-// What the header promises at most. A client's max timestamp may be less than its base timestamp.
+// What the header promises at most. A stored batch whose client left the max timestamp unset
+// promises nothing.
 WallMillis promised_timestamp(const BatchView& batch) {
   if (batch.timestamp_type() == TimestampType::log_append_time || batch.has_delete_horizon())
     return batch.max_timestamp();
-  return std::max(batch.base_timestamp(), batch.max_timestamp());
+  if (batch.max_timestamp() < batch.base_timestamp())
+    return WallMillis(std::numeric_limits<std::int64_t>::max());
+  return batch.max_timestamp();
 }
 
 bool worth_reading(const BatchView& batch, Offset offset_min) {

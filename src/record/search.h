@@ -22,7 +22,7 @@ struct TimestampMatch {
 
 struct TimestampQuery {
   WallMillis target;
-  /// Records below it do not exist (log start).
+  /// The log start: records below this offset are ignored.
   Offset offset_min{0};
   std::size_t records_bytes_max = limits::records_bytes_max;
 };

@@ -29,7 +29,7 @@ bool timestamp_allowed(WallMillis timestamp, const TimestampRules& rules);
 struct BatchRules {
   /// `max.message.bytes`: the whole batch, as sent.
   std::size_t batch_bytes_max = std::numeric_limits<std::size_t>::max();
-  /// Produce before version 7 does not have it.
+  /// False for Produce before version 7, which does not allow zstd.
   bool zstd_allowed = true;
   TimestampRules timestamps;
 };

@@ -21,6 +21,12 @@ BatchError RecordsReport::summary() const {
   return errors.front().what;
 }
 
+bool max_timestamp_plausible(const BatchView& batch) {
+  if (batch.record_count() == 1) return batch.max_timestamp() == batch.base_timestamp();
+  return batch.max_timestamp().value != no_timestamp &&
+         batch.max_timestamp() >= batch.base_timestamp();
+}
+
 Checked<RecordsReport> validate_records(const BatchView& batch, const RecordRules& rules) {
   auto reader = RecordReader::open(batch, rules.records_bytes_max);
   if (!reader) return std::unexpected(reader.error());

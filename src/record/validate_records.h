@@ -22,26 +22,30 @@ struct RecordRules {
 };
 
 struct RecordError {
-  std::int32_t index = 0;  // of the record within the batch
+  std::int32_t index = 0;  // the record's place within the batch
   BatchError what = BatchError::malformed_record;
 
   friend bool operator==(const RecordError&, const RecordError&) = default;
 };
 
 struct RecordsReport {
-  /// The first `limits::record_errors_max`.
+  /// Only the first `limits::record_errors_max` errors are listed.
   std::vector<RecordError> errors;
   std::int32_t errors_total = 0;
-  /// The greatest of the records' own; the header may say something else.
+  /// The greatest of the records' own timestamps; the header may say something else.
   WallMillis max_timestamp{no_timestamp};
   /// Decompressed bytes of the records section.
   std::size_t records_bytes = 0;
 
   bool ok() const { return errors_total == 0; }
-  /// What the partition as a whole is answered where not ok: a bad timestamp goes before the rest,
-  /// as in Kafka. Looks at the listed errors.
+  /// The error for the partition as a whole, chosen from the listed ones. As in Kafka, a bad
+  /// timestamp takes precedence.
   BatchError summary() const;
 };
+
+/// Whether the max timestamp that a client wrote can be that of its records, by the header alone.
+/// Older releases of Sarama leave it unset.
+bool max_timestamp_plausible(const BatchView& batch);
 
 /// `batch` has passed `validate_batch`. Fails as RecordReader does, or with bad_offset_delta.
 Checked<RecordsReport> validate_records(const BatchView& batch, const RecordRules& rules);

@@ -15,7 +15,7 @@ Checked<RecordsReport> report_of(Bytes bytes, const RecordRules& rules) {
 
 const RecordRules kOpen{.timestamps = {.now = WallMillis(test::kT0)}};
 
-TEST(ValidateRecords, AcceptsGoodRecordsOfEveryCodec) {
+TEST(ValidateRecords, accepts_good_records_of_every_codec) {
   for (Codec codec : {Codec::none, Codec::gzip, Codec::snappy, Codec::lz4, Codec::zstd}) {
     auto report = report_of(test::mixed(codec), kOpen);
     ASSERT_TRUE(report.has_value()) << describe(report.error());
@@ -25,7 +25,7 @@ TEST(ValidateRecords, AcceptsGoodRecordsOfEveryCodec) {
   }
 }
 
-TEST(ValidateRecords, ListsTheRecordsWithoutKey) {
+TEST(ValidateRecords, lists_the_records_without_key) {
   RecordRules rules = kOpen;
   rules.keys_required = true;
   auto report = report_of(test::mixed(Codec::lz4), rules);
@@ -37,7 +37,7 @@ TEST(ValidateRecords, ListsTheRecordsWithoutKey) {
   EXPECT_EQ(report->summary(), BatchError::key_missing);
 }
 
-TEST(ValidateRecords, FindsTimestampsThatTheHeaderHides) {
+TEST(ValidateRecords, finds_timestamps_that_the_header_hides) {
   RecordRules rules{.keys_required = true,
                     .timestamps = {.now = WallMillis(test::kT0), .before_max_ms = 10'000}};
   auto report = report_of(test::mixed(Codec::none), rules);
@@ -47,7 +47,7 @@ TEST(ValidateRecords, FindsTimestampsThatTheHeaderHides) {
   EXPECT_EQ(report->summary(), BatchError::bad_timestamp);
 }
 
-TEST(ValidateRecords, BoundsTheListButCountsAll) {
+TEST(ValidateRecords, bounds_the_list_but_counts_all) {
   BatchBuilder builder({});
   for (int i = 0; i < 1000; ++i) builder.append({.timestamp = WallMillis(test::kT0)});
   RecordRules rules = kOpen;
@@ -58,7 +58,7 @@ TEST(ValidateRecords, BoundsTheListButCountsAll) {
   EXPECT_EQ(report->errors_total, 1000);
 }
 
-TEST(ValidateRecords, WantsConsecutiveOffsets) {
+TEST(ValidateRecords, wants_consecutive_offsets) {
   BatchBuilder builder({});
   builder.append({.timestamp = WallMillis(test::kT0)});
   builder.append_at(Offset(2), {.timestamp = WallMillis(test::kT0)});
@@ -66,13 +66,13 @@ TEST(ValidateRecords, WantsConsecutiveOffsets) {
             BatchError::bad_offset_delta);
 }
 
-TEST(ValidateRecords, RefusesAMalformedBatchBehindAGoodChecksum) {
+TEST(ValidateRecords, refuses_a_malformed_batch_behind_a_good_checksum) {
   auto bytes = test::raw_batch({.records = test::bytes_of({12, 0, 0, 0, 40, 1, 0})});
   ASSERT_TRUE(validate_batch(bytes, {.timestamps = kOpen.timestamps}).has_value());
   EXPECT_EQ(report_of(bytes, kOpen).error(), BatchError::malformed_record);
 }
 
-TEST(ValidateRecords, BoundsTheDecompression) {
+TEST(ValidateRecords, bounds_the_decompression) {
   RecordRules rules = kOpen;
   rules.records_bytes_max = 1000;
   EXPECT_EQ(report_of(test::large(Codec::zstd), rules).error(), BatchError::records_too_large);

@@ -32,7 +32,7 @@ std::string_view with_attributes(unsigned set, const BatchRules& rules = kRules)
   return with<std::uint16_t>(at::attributes, static_cast<std::uint16_t>(set), rules);
 }
 
-TEST(ValidateBatch, AcceptsWhatAClientSends) {
+TEST(ValidateBatch, accepts_what_a_client_sends) {
   EXPECT_EQ(verdict([](auto&) {}), "accepted");
   auto bytes = test::simple();
   auto info = validate_batch(bytes, kRules);
@@ -43,7 +43,7 @@ TEST(ValidateBatch, AcceptsWhatAClientSends) {
   EXPECT_FALSE(info->transactional);
 }
 
-TEST(ValidateBatch, WantsExactlyOneBatch) {
+TEST(ValidateBatch, wants_exactly_one_batch) {
   auto bytes = test::simple();
   EXPECT_EQ(validate_batch(Bytes(), kRules).error(), BatchError::empty);
   auto two = bytes;
@@ -53,7 +53,7 @@ TEST(ValidateBatch, WantsExactlyOneBatch) {
   EXPECT_EQ(validate_batch(bytes, kRules).error(), BatchError::trailing_bytes);
 }
 
-TEST(ValidateBatch, PlainRecordsAreNotMoreThanFit) {
+TEST(ValidateBatch, plain_records_are_not_more_than_fit) {
   const std::vector<std::byte> room(3 * record_bytes_min + 1);
   EXPECT_TRUE(validate_batch(test::raw_batch({.records = room, .count = 3}), kRules).has_value());
   for (std::int32_t count : {4, 2'147'483'647})
@@ -61,7 +61,7 @@ TEST(ValidateBatch, PlainRecordsAreNotMoreThanFit) {
               BatchError::bad_count);
 }
 
-TEST(ValidateBatch, MeasuresTheWholeBatch) {
+TEST(ValidateBatch, measures_the_whole_batch) {
   auto bytes = test::simple();
   BatchRules rules = kRules;
   rules.batch_bytes_max = bytes.size();
@@ -70,7 +70,7 @@ TEST(ValidateBatch, MeasuresTheWholeBatch) {
   EXPECT_EQ(validate_batch(bytes, rules).error(), BatchError::batch_too_large);
 }
 
-TEST(ValidateBatch, NoFlippedBitIsAccepted) {
+TEST(ValidateBatch, no_flipped_bit_is_accepted) {
   const auto original = test::mixed(Codec::gzip);
   for (std::size_t bit = 0; bit < original.size() * 8; ++bit) {
     // Base offset and leader epoch are the broker's, and outside the checksum.
@@ -82,13 +82,13 @@ TEST(ValidateBatch, NoFlippedBitIsAccepted) {
   }
 }
 
-TEST(ValidateBatch, EveryTruncationIsRefused) {
+TEST(ValidateBatch, every_truncation_is_refused) {
   const auto bytes = test::mixed(Codec::snappy);
   for (std::size_t size = 0; size < bytes.size(); ++size)
     EXPECT_FALSE(validate_batch(Bytes(bytes).first(size), kRules).has_value());
 }
 
-TEST(ValidateBatch, ChecksTheCountAgainstTheOffsets) {
+TEST(ValidateBatch, checks_the_count_against_the_offsets) {
   auto refused = describe(BatchError::bad_count);
   EXPECT_EQ(with<std::int32_t>(at::record_count, 19), refused);
   EXPECT_EQ(with<std::int32_t>(at::last_offset_delta, 20), refused);
@@ -105,7 +105,7 @@ TEST(ValidateBatch, ChecksTheCountAgainstTheOffsets) {
   EXPECT_EQ(with<std::int64_t>(at::base_offset, 1), "accepted");
 }
 
-TEST(ValidateBatch, ChecksTheAttributes) {
+TEST(ValidateBatch, checks_the_attributes) {
   for (unsigned codec : {5u, 6u, 7u})
     EXPECT_EQ(with_attributes(codec), describe(BatchError::unknown_codec));
   EXPECT_EQ(with_attributes(attribute::control), describe(BatchError::control_batch));
@@ -118,7 +118,7 @@ TEST(ValidateBatch, ChecksTheAttributes) {
   EXPECT_EQ(with_attributes(3, old), "accepted");
 }
 
-TEST(ValidateBatch, ChecksTheProducerFieldsTogether) {
+TEST(ValidateBatch, checks_the_producer_fields_together) {
   auto refused = describe(BatchError::bad_producer);
   EXPECT_EQ(with<std::int32_t>(at::base_sequence, -1), refused);
   EXPECT_EQ(with<std::int16_t>(at::producer_epoch, -1), refused);
@@ -132,7 +132,7 @@ TEST(ValidateBatch, ChecksTheProducerFieldsTogether) {
             refused);
 }
 
-TEST(ValidateBatch, ChecksTheTimestampWindow) {
+TEST(ValidateBatch, checks_the_timestamp_window) {
   auto refused = describe(BatchError::bad_timestamp);
   BatchRules rules{.timestamps = {.now = WallMillis(test::kT0 + 6000),
                                   .before_max_ms = 6000,
@@ -148,7 +148,7 @@ TEST(ValidateBatch, ChecksTheTimestampWindow) {
   EXPECT_EQ(with<std::int64_t>(at::max_timestamp, kMost, rules), "accepted");
 }
 
-TEST(ValidateBatch, TheWindowDoesNotApplyWhereTheBrokerSetsTheTime) {
+TEST(ValidateBatch, the_window_does_not_apply_where_the_broker_sets_the_time) {
   BatchRules rules{.timestamps = {.type = TimestampType::log_append_time,
                                   .now = WallMillis(0),
                                   .before_max_ms = 0,
@@ -156,7 +156,7 @@ TEST(ValidateBatch, TheWindowDoesNotApplyWhereTheBrokerSetsTheTime) {
   EXPECT_EQ(verdict([](auto&) {}, rules), "accepted");
 }
 
-TEST(ValidateBatch, TheMaxTimestampIsNeverBelowTheBase) {
+TEST(ValidateBatch, the_max_timestamp_is_never_below_the_base) {
   auto bytes = test::simple();
   store_be<std::int64_t>(bytes, at::max_timestamp, test::kT0 - 100);
   test::fix_checksum(bytes);

@@ -19,7 +19,7 @@ std::string encoded(std::int64_t value) {
   return to_hex(out);
 }
 
-TEST(Varint, IsZigzagLowestBitsFirst) {
+TEST(Varint, is_zigzag_lowest_bits_first) {
   EXPECT_EQ(encoded(0), "00");
   EXPECT_EQ(encoded(-1), "01");
   EXPECT_EQ(encoded(63), "7e");
@@ -31,7 +31,7 @@ TEST(Varint, IsZigzagLowestBitsFirst) {
   EXPECT_EQ(encoded(Limits64::min()), "ffffffffffffffffff01");
 }
 
-TEST(Varint, RoundTripsAndKnowsItsSize) {
+TEST(Varint, round_trips_and_knows_its_size) {
   const unsigned seed = std::random_device{}();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   std::mt19937_64 random(seed);
@@ -56,7 +56,7 @@ TEST(Varint, RoundTripsAndKnowsItsSize) {
   }
 }
 
-TEST(Varint, EveryTruncationFails) {
+TEST(Varint, every_truncation_fails) {
   std::vector<std::byte> out;
   append_varint(out, Limits64::min());
   for (std::size_t size = 0; size < out.size(); ++size) {
@@ -66,7 +66,7 @@ TEST(Varint, EveryTruncationFails) {
   }
 }
 
-TEST(Varint, AcceptsPaddingButNoOverflow) {
+TEST(Varint, accepts_padding_but_no_overflow) {
   std::int64_t value = 0;
   auto padded = test::bytes_of({0x82, 0x80, 0x00});
   EXPECT_TRUE(Cursor(padded).read_varlong(value));
@@ -77,7 +77,7 @@ TEST(Varint, AcceptsPaddingButNoOverflow) {
   EXPECT_FALSE(Cursor(endless).read_varlong(value));
 }
 
-TEST(Cursor, TakesOnlyWhatIsThere) {
+TEST(Cursor, takes_only_what_is_there) {
   auto bytes = test::bytes_of({1, 2, 3});
   Cursor cursor(bytes);
   Bytes taken;

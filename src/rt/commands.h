@@ -1,6 +1,9 @@
 // Commands: running another program for what it prints.
 //
-// For helpers that people configure (credential_process). The call blocks: inside run_blocking.
+// For helpers that people configure (credential_process). The call blocks, so make it inside
+// run_blocking.
+//
+// Tests: rt/asio/commands_test.cc.
 #pragma once
 
 #include <string>

@@ -43,7 +43,7 @@ Task<void> expect_deep() {
   for (int i = 0; i < 200'000; ++i) sum += co_await deep(1);
   EXPECT_EQ(sum, 200'000);
 }
-TEST_F(Coroutines, LongChainsUseNoStack) { run(expect_deep()); }
+TEST_F(Coroutines, long_chains_use_no_stack) { run(expect_deep()); }
 
 Task<std::unique_ptr<int>> make_unique_soon(Loop& loop) {
   co_await yield(loop);
@@ -51,13 +51,13 @@ Task<std::unique_ptr<int>> make_unique_soon(Loop& loop) {
 }
 
 Task<void> expect_move_only(Loop& loop) { EXPECT_EQ(*co_await make_unique_soon(loop), 7); }
-TEST_F(Coroutines, ResultsMayBeMoveOnly) { run(expect_move_only(loop_)); }
+TEST_F(Coroutines, results_may_be_move_only) { run(expect_move_only(loop_)); }
 
 Task<void> mark_start(bool& started) {
   started = true;
   co_return;
 }
-TEST_F(Coroutines, TaskIsLazyAndMayBeDroppedUnstarted) {
+TEST_F(Coroutines, task_is_lazy_and_may_be_dropped_unstarted) {
   bool started = false;
   {
     Task<void> dropped = mark_start(started);
@@ -96,7 +96,7 @@ struct Starter {
 };
 Starter start(Task<void> task) { co_await std::move(task); }
 
-TEST_F(Coroutines, DestroyedWaiterLeavesTheEventAndItsTimer) {
+TEST_F(Coroutines, destroyed_waiter_leaves_the_event_and_its_timer) {
   Event event(loop_);
   for (bool timed : {false, true}) {
     bool gone = false;
@@ -138,7 +138,7 @@ Task<void> notify_and_timer_together(Loop& loop) {
   EXPECT_EQ(order, (Order{"early late", "notify", "after notified"}));
   EXPECT_FALSE(event.has_waiters());
 }
-TEST_F(Coroutines, NotifyAndTimerInTheSameInstantResumeOnce) {
+TEST_F(Coroutines, notify_and_timer_in_the_same_instant_resume_once) {
   run(notify_and_timer_together(loop_));
 }
 
@@ -165,7 +165,9 @@ Task<void> notify_wakes_present_waiters_only(Loop& loop) {
   co_await scope.join();
   EXPECT_EQ(order, (Order{"a1", "b1", "a2", "b2"}));
 }
-TEST_F(Coroutines, NotifyWakesPresentWaitersOnly) { run(notify_wakes_present_waiters_only(loop_)); }
+TEST_F(Coroutines, notify_wakes_present_waiters_only) {
+  run(notify_wakes_present_waiters_only(loop_));
+}
 
 Task<void> spawn_child(Scope& scope, Loop& loop, int depth, int& ended) {
   co_await sleep_for(loop, 1ms);
@@ -186,7 +188,7 @@ Task<void> join_waits_for_late_spawns(Loop& loop) {
   co_await scope.join();
   EXPECT_EQ(ended, 12);
 }
-TEST_F(Coroutines, JoinWaitsForLateSpawns) { run(join_waits_for_late_spawns(loop_)); }
+TEST_F(Coroutines, join_waits_for_late_spawns) { run(join_waits_for_late_spawns(loop_)); }
 
 Task<void> end_elsewhere(Loop& there) { co_await resume_on(there); }
 
@@ -196,7 +198,9 @@ Task<void> scope_brings_tasks_home(Loop& home, Loop& there) {
   co_await scope.join();
   EXPECT_TRUE(home.is_current());
 }
-TEST_F(Coroutines, ScopeBringsTasksHome) { run(scope_brings_tasks_home(loop_, node_.make_loop())); }
+TEST_F(Coroutines, scope_brings_tasks_home) {
+  run(scope_brings_tasks_home(loop_, node_.make_loop()));
+}
 
 Task<void> produce(Queue<int>& queue, int first, int count) {
   for (int i = 0; i < count; ++i) EXPECT_TRUE(co_await queue.push(first + i));
@@ -225,7 +229,7 @@ Task<void> queue_is_bounded_and_ordered(Loop& loop) {
   EXPECT_FALSE(co_await queue.push(1));
   EXPECT_FALSE(queue.try_push(1));
 }
-TEST_F(Coroutines, QueueIsBoundedAndOrdered) { run(queue_is_bounded_and_ordered(loop_)); }
+TEST_F(Coroutines, queue_is_bounded_and_ordered) { run(queue_is_bounded_and_ordered(loop_)); }
 
 Task<void> push_into_closed(Queue<int>& queue, bool& refused) { refused = !co_await queue.push(9); }
 
@@ -242,9 +246,11 @@ Task<void> close_wakes_waiting_pushes(Loop& loop) {
   EXPECT_EQ(co_await queue.pop(), 1);
   EXPECT_EQ(co_await queue.pop(), std::nullopt);
 }
-TEST_F(Coroutines, CloseWakesWaitingPushesAndKeepsItems) { run(close_wakes_waiting_pushes(loop_)); }
+TEST_F(Coroutines, close_wakes_waiting_pushes_and_keeps_items) {
+  run(close_wakes_waiting_pushes(loop_));
+}
 
-TEST_F(Coroutines, ScopeThatDiesUnjoinedAborts) {
+TEST_F(Coroutines, scope_that_dies_unjoined_aborts) {
   EXPECT_DEATH(
       {
         Event never(loop_);

@@ -2,6 +2,8 @@
 //
 // `notify_all` wakes the present waiters once; it is not a flag, so a waiter checks its condition
 // in a loop. Used on one loop only. All waiters must be gone before an Event dies.
+//
+// Tests: coroutine_test.cc.
 #pragma once
 
 #include <coroutine>
@@ -25,7 +27,7 @@ class Event {
     Awaiter(Event& event, std::optional<MonoTime> deadline) : event_(event), deadline_(deadline) {}
     Awaiter(const Awaiter&) = delete;
     Awaiter& operator=(const Awaiter&) = delete;
-    /// Also for a waiter that is destroyed while it is suspended.
+    /// This also cleans up after a waiter that is destroyed while suspended.
     ~Awaiter() {
       if (!linked_) return;
       unlink();
@@ -68,9 +70,9 @@ class Event {
     bool linked_ = false;
   };
 
-  /// co_await event.wait(): until notified.
+  /// Waits until the event is notified.
   Awaiter wait() { return {*this, std::nullopt}; }
-  /// co_await event.wait_until(t): true if notified, false if `t` came first.
+  /// Waits, and yields true if notified or false if `deadline` came first.
   Awaiter wait_until(MonoTime deadline) { return {*this, deadline}; }
 
   void notify_all() {

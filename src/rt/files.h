@@ -4,6 +4,8 @@
 // These calls block. Code that uses them runs inside `run_blocking` (rt/workers.h), never on a
 // loop. The simulated file system forgets what was not synced when its machine loses power, fills
 // up on request, and can stop a process between any two calls.
+//
+// Tests: rt/asio/contract_files_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -33,10 +35,10 @@ class File {
   /// Writes all parts one after another at `offset`. After an error any prefix may have been
   /// written.
   virtual Result<void> write_at(std::uint64_t offset, std::span<const Bytes> parts) = 0;
-  /// On at first. Off is for large transfers: nothing is copied into pages that nobody reads, and
-  /// the disk is asked at once; a read may end off a block where the file does. What is durable
-  /// does not change by it. `unsupported`, also from a later read or write: this file system cannot
-  /// do it.
+  /// Switches the page cache, which is on at first. Off is for large transfers: nothing is copied
+  /// into pages that nobody reads, and the disk is asked at once; a read may end off a block where
+  /// the file does. What is durable does not change by it. `unsupported`, also from a later read or
+  /// write: this file system cannot do it.
   virtual Result<void> set_caching(Caching caching) = 0;
   /// fdatasync: what was written, and the size, survive a power loss.
   virtual Result<void> sync() = 0;
@@ -44,14 +46,14 @@ class File {
   virtual Result<void> truncate(std::uint64_t size) = 0;
   /// Identity of the file behind the descriptor, to notice that a path now names another one.
   virtual Result<std::uint64_t> inode() = 0;
-  /// Whether the path that it was opened by still leads to this very file. False if the file, or a
-  /// directory above it, was removed, moved or replaced.
+  /// Whether the path that it was opened by still leads to this very file. Returns false if the
+  /// file, or a directory above it, was removed, moved or replaced.
   virtual Result<bool> is_named() = 0;
   /// flock: advisory locks between processes and between File objects of one process. Released when
   /// the File dies.
   virtual Result<void> lock_exclusive() = 0;
   virtual Result<void> lock_shared() = 0;
-  /// False if somebody else holds the lock.
+  /// Takes the lock without waiting; returns false if somebody else holds it.
   virtual Result<bool> try_lock_exclusive() = 0;
   virtual Result<void> unlock() = 0;
 };
@@ -68,9 +70,10 @@ class FileSystem {
  public:
   virtual ~FileSystem() = default;
   virtual Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) = 0;
-  /// Atomic; replaces `to`. Durable after sync_directory.
+  /// Renames atomically, replacing `to`. The change is durable after sync_directory.
   virtual Result<void> rename(const std::string& from, const std::string& to) = 0;
-  /// Atomic; already_exists if `to` exists. Durable after sync_directory.
+  /// Makes a hard link atomically; fails with already_exists if `to` exists. The link is durable
+  /// after sync_directory.
   virtual Result<void> link(const std::string& from, const std::string& to) = 0;
   virtual Result<void> remove(const std::string& path) = 0;
   virtual Result<void> make_directories(const std::string& path) = 0;
@@ -80,9 +83,9 @@ class FileSystem {
     bool is_directory = false;
     std::uint64_t size = 0;
   };
-  /// The items of one directory, in no order. not_found if there is none.
+  /// Lists one directory, in no order; fails with not_found if it does not exist.
   virtual Result<std::vector<Item>> list(const std::string& path) = 0;
-  /// "ext4", "nfs", …: to warn of network file systems.
+  /// Names the kind of file system ("ext4", "nfs", …), so that we can warn of network file systems.
   virtual Result<std::string> kind(const std::string& path) = 0;
 };
 

@@ -3,6 +3,8 @@
 // Everything that waits in weir waits on a Loop. A broker has one loop per lane and one for the
 // state; in the simulation every node has a loop of its own, all driven by one virtual clock.
 // Except for `post`, all functions are called on the loop's own thread.
+//
+// Tests: rt/asio/contract_loop_test.cc.
 #pragma once
 
 #include <coroutine>
@@ -24,13 +26,14 @@ class Clock {
 
 class Loop : public Clock {
  public:
-  /// Resumes `handle` on this loop's thread, after what is already posted. From any thread.
+  /// Resumes `handle` on this loop's thread, after what is already posted. May be called from any
+  /// thread.
   virtual void post(std::coroutine_handle<> handle) = 0;
   /// Whether the caller runs on this loop.
   virtual bool is_current() const = 0;
   /// Posts `handle` at `at`. The key stays valid until the timer fires or is cancelled.
   virtual TimerKey schedule(MonoTime at, std::coroutine_handle<> handle) = 0;
-  /// False if the timer has fired (its handle is posted or has run).
+  /// Cancels a timer. Returns false if the timer has fired (its handle is posted or has run).
   virtual bool cancel(TimerKey key) = 0;
 };
 

@@ -7,16 +7,16 @@
 #include "rt/loop.h"
 #include "rt/workers.h"
 
-namespace weir::engine {
+namespace weir::rt {
 
 /// Does `work` on the pool; without one (`workers` null) here, after others had their turn. `work`
 /// may borrow from the caller, and touches nothing that the loop touches meanwhile: no state, no
 /// log, no metrics.
 template <class F>
-rt::Task<std::invoke_result_t<F>> off_loop(rt::Loop& loop, rt::Workers* workers, F work) {
-  if (workers) co_return co_await rt::run_blocking(loop, *workers, std::move(work));
-  co_await rt::yield(loop);
+Task<std::invoke_result_t<F>> off_loop(Loop& loop, Workers* workers, F work) {
+  if (workers) co_return co_await run_blocking(loop, *workers, std::move(work));
+  co_await yield(loop);
   co_return work();
 }
 
-}  // namespace weir::engine
+}  // namespace weir::rt

@@ -68,7 +68,7 @@ PoolGate::~PoolGate() {
   ENSURE(first_ == nullptr);
   pool_.set_listener(nullptr);
   sweeper_->gate = nullptr;
-  // Not posted: end it here. Posted: the loop does.
+  // If the sweeper is posted, the loop ends it; otherwise it is ended here.
   if (!sweeper_->posted.exchange(true)) sweeper_->handle.resume();
 }
 

@@ -1,9 +1,11 @@
 // PoolGate: waiting, on a loop, for room in a MemoryPool.
 //
 // Room is given in order of asking: a large request is not starved by small ones behind it. Memory
-// may be freed on any thread; the gate is told and looks again on its own loop, at most once per
-// round however many buffers were freed. Everything but the freeing happens on that loop. A pool
-// tells one gate, so lanes that share a pool hop to the gate's loop when the pool is full.
+// may be freed on any thread; the gate is told and checks its queue on its own loop, at most once
+// per round however many buffers were freed. Everything but the freeing happens on that loop. A
+// pool tells one gate, so lanes that share a pool hop to the gate's loop when the pool is full.
+//
+// Tests: rt/asio/contract_loop_test.cc.
 #pragma once
 
 #include <atomic>
@@ -26,8 +28,8 @@ class PoolGate final : private MemoryPool::Listener {
   PoolGate(const PoolGate&) = delete;
   PoolGate& operator=(const PoolGate&) = delete;
 
-  /// Takes `bytes` from the pool, when it is our turn and they fit. False at `deadline` and after
-  /// `stop`: then nothing was taken.
+  /// Takes `bytes` from the pool, when it is our turn and they fit. Returns false at `deadline` and
+  /// after `stop`: then nothing was taken.
   Task<bool> reserve(std::size_t bytes, MonoTime deadline);
   /// All waiting and later calls of `reserve` answer false.
   void stop();
@@ -50,7 +52,7 @@ class PoolGate final : private MemoryPool::Listener {
     Waiter* next = nullptr;
     Waiter* previous = nullptr;
   };
-  /// What releases wake. Outlives the gate while it is posted.
+  /// The coroutine that a release wakes. It outlives the gate while it is posted.
   struct Sweeper;
 
   void on_release() override;

@@ -1,4 +1,6 @@
 // Queue<T>: a bounded queue between coroutines of one loop.
+//
+// Tests: coroutine_test.cc.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +18,7 @@ class Queue {
  public:
   Queue(Loop& loop, std::size_t items_max) : items_max_(items_max), changed_(loop) {}
 
-  /// Waits for room. False if the queue is closed.
+  /// Waits for room. Returns false if the queue is closed.
   Task<bool> push(T item) {
     while (!closed_ && items_.size() >= items_max_) co_await changed_.wait();
     if (closed_) co_return false;
@@ -39,7 +41,7 @@ class Queue {
     changed_.notify_all();
     co_return item;
   }
-  /// No more pushes; what is queued can still be popped.
+  /// Refuses further pushes; what is queued can still be popped.
   void close() {
     closed_ = true;
     changed_.notify_all();

@@ -1,5 +1,7 @@
 // Random: where ids, jitter and choices come from. Seeded in the simulation, the system's in the
 // real world.
+//
+// Tests: rt/asio/contract_loop_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +16,8 @@ class Random {
   virtual ~Random() = default;
   virtual std::uint64_t next() = 0;
 
-  /// 0 … bound-1, for bound > 0. The bias below 2^-32 does not matter for jitter and choices.
+  /// Draws a number in 0 … bound-1, for bound > 0. The bias below 2^-32 does not matter for jitter
+  /// and choices.
   std::uint64_t below(std::uint64_t bound) {
     ENSURE(bound > 0);
     return static_cast<std::uint64_t>(static_cast<unsigned __int128>(next()) * bound >> 64);

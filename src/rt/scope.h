@@ -1,7 +1,10 @@
 // Scope: owns tasks that run beside their starter, and joins them.
 //
-// Every spawned task belongs to a Scope; a Scope must be joined before it dies, so nothing outlives
-// what it refers to. Used on one loop; a task that hops to another loop hops back before it ends.
+// Every spawned task belongs to a Scope; a Scope must be joined before it is destroyed, so nothing
+// outlives what it refers to. Used on one loop; a task that hops to another loop hops back before
+// it ends.
+//
+// Tests: coroutine_test.cc.
 #pragma once
 
 #include <cstddef>

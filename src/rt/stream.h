@@ -20,7 +20,7 @@ struct Endpoint {
   std::uint16_t port = 0;
 
   friend auto operator<=>(const Endpoint&, const Endpoint&) = default;
-  /// "host:port", IPv6 literals in brackets.
+  /// Returns "host:port", with IPv6 literals in brackets.
   std::string text() const;
 };
 
@@ -41,9 +41,9 @@ class Stream {
 class Listener {
  public:
   virtual ~Listener() = default;
-  /// The next connection, as a stream of `loop` (which may differ from the listener's). Error
-  /// closed after close(); unavailable when the process is out of descriptors (try again after a
-  /// pause).
+  /// Accepts the next connection, as a stream of `loop` (which may differ from the listener's).
+  /// Error closed after close(); unavailable when the process is out of descriptors (try again
+  /// after a pause).
   virtual Task<Result<std::unique_ptr<Stream>>> accept(Loop& loop) = 0;
   virtual void close() = 0;
   /// The bound address with the real port.

@@ -5,6 +5,8 @@
 // destroys the frame. We throw nothing: an exception that reaches a Task's edge is a bug and
 // aborts. A coroutine's parameters are values, or references whose owner demonstrably outlives the
 // call.
+//
+// Tests: coroutine_test.cc.
 #pragma once
 
 #include <coroutine>

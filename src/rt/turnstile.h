@@ -1,48 +1,66 @@
-// Turnstile: lets tasks through in the order of their tickets.
+// Turnstile: lets tasks through in the order in which they took their tickets.
 //
-// Produce requests of one connection may take different times until they reach the engine (some
-// batches are decompressed on a worker first), but must be appended in the order of arrival. Each
-// takes a ticket when it arrives, and passes when all earlier tickets have left. Where nothing is
-// slow nobody waits. Used on one loop.
+// It is for tasks that take different times to prepare, but must act in the order of their arrival.
+// Where nothing is slow, nobody waits. A turnstile outlives its tickets, and all of them are made,
+// used and destroyed on one loop. Tests: sim/turnstile_test.cc.
 #pragma once
 
 #include <cstdint>
 #include <set>
+#include <utility>
 
+#include "base/ensure.h"
 #include "rt/event.h"
 
-namespace weir::broker {
+namespace weir::rt {
 
 class Turnstile {
  public:
-  explicit Turnstile(rt::Loop& loop) : left_(loop) {}
+  explicit Turnstile(Loop& loop) : left_(loop) {}
 
-  /// From any thread that orders its own calls: tickets are handed out by the lane.
-  std::uint64_t take_ticket() { return next_ticket_++; }
+  /// A place in the line. It leaves when it dies, so an early return holds up nobody.
+  class Ticket {
+   public:
+    explicit Ticket(Turnstile& line) : line_(line), number_(line.next_ticket_++) {}
+    Ticket(const Ticket&) = delete;
+    Ticket& operator=(const Ticket&) = delete;
+    ~Ticket() { leave(); }
 
-  bool may_pass(std::uint64_t ticket) const { return ticket == now_; }
-  /// Waits for the turn of `ticket`; does not suspend when it has come. Every earlier ticket is
-  /// left in bounded time, for handlers have deadlines.
-  rt::Task<void> enter(std::uint64_t ticket) {
-    while (!may_pass(ticket)) co_await left_.wait();
-  }
-  /// Must be called once per ticket, whether it entered or gave up. Waiters run only after the
-  /// caller suspends, so what the caller does right after is still before them.
-  void leave(std::uint64_t ticket) {
-    early_.insert(ticket);
-    while (!early_.empty() && *early_.begin() == now_) {
-      early_.erase(early_.begin());
-      ++now_;
+    bool has_turn() const { return number_ == line_.now_; }
+    /// Waits until all earlier tickets have left, and does not suspend if they have. The wait has
+    /// no deadline, because the holders of those tickets have one.
+    Task<void> wait_for_turn() const {
+      ENSURE(!has_left_);
+      while (!has_turn()) co_await line_.left_.wait();
     }
+    /// Gives up the place, in its turn or before. Waiters run only after the caller suspends, so
+    /// what the caller does right after this still comes before them.
+    void leave() {
+      if (!std::exchange(has_left_, true)) line_.leave(number_);
+    }
+
+   private:
+    Turnstile& line_;
+    std::uint64_t number_;
+    bool has_left_ = false;
+  };
+
+ private:
+  void leave(std::uint64_t ticket) {
+    if (ticket != now_) {
+      early_.insert(ticket);
+      return;
+    }
+    ++now_;
+    while (early_.erase(now_) != 0) ++now_;
     left_.notify_all();
   }
 
- private:
   std::uint64_t next_ticket_ = 0;
   std::uint64_t now_ = 0;
-  /// Tickets that left before their turn.
+  /// These tickets left before their turn.
   std::set<std::uint64_t> early_;
-  rt::Event left_;
+  Event left_;
 };
 
-}  // namespace weir::broker
+}  // namespace weir::rt

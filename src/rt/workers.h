@@ -1,5 +1,7 @@
 // Workers: a small pool of threads for work that blocks or takes long (file calls, compression of
 // large batches).
+//
+// Tests: rt/asio/contract_loop_test.cc.
 #pragma once
 
 #include <coroutine>
@@ -16,8 +18,8 @@ namespace weir::rt {
 class Workers {
  public:
   virtual ~Workers() = default;
-  /// Runs `work` on some thread, soon. Jobs may run in parallel and in any order. From any thread.
-  /// The simulated pool runs it on the posting node, after a virtual delay.
+  /// Runs `work` on some thread, soon. Jobs may run in parallel and in any order. May be called
+  /// from any thread. The simulated pool runs it on the posting node, after a virtual delay.
   virtual void submit(std::move_only_function<void()> work) = 0;
 };
 

@@ -5,6 +5,7 @@
 #include <limits>
 #include <string>
 
+#include "serial/example/dispatch.h"
 #include "serial/example/kind.h"
 #include "serial/example/move.h"
 #include "serial/example/place.h"
@@ -55,14 +56,14 @@ Move newer_example() {
   return move;
 }
 
-TEST(GeneratedCode, EveryTypeSurvivesARoundTrip) {
+TEST(GeneratedCode, every_type_survives_a_round_trip) {
   EXPECT_EQ(recoded(example(), 0), example());
   EXPECT_EQ(recoded(newer_example(), 3), newer_example());
   EXPECT_EQ(recoded(newer_example(), 9), newer_example())
       << "levels above the last change are alike";
 }
 
-TEST(GeneratedCode, DefaultsAreThoseOfTheSchema) {
+TEST(GeneratedCode, defaults_are_those_of_the_schema) {
   const Move move;
   EXPECT_EQ(Move::Step().delta, -1);
   EXPECT_EQ(move.limits.low, std::numeric_limits<std::int64_t>::min());
@@ -73,7 +74,7 @@ TEST(GeneratedCode, DefaultsAreThoseOfTheSchema) {
   EXPECT_EQ(move.last, std::nullopt);
 }
 
-TEST(GeneratedCode, OldLevelsHaveTheOldBytes) {
+TEST(GeneratedCode, old_levels_have_the_old_bytes) {
   const std::string none = std::string(32, '0') +
                            "01"
                            "ff"
@@ -93,7 +94,7 @@ TEST(GeneratedCode, OldLevelsHaveTheOldBytes) {
                                    "00");
 }
 
-TEST(GeneratedCode, ValuesThatALevelLacksAreErrorsUnlessIgnorable) {
+TEST(GeneratedCode, values_that_a_level_lacks_are_errors_unless_ignorable) {
   Move move;
   move.places.emplace_back();
   EXPECT_EQ(hex_of(move, 0), hex_of(Move(), 0));
@@ -105,7 +106,7 @@ TEST(GeneratedCode, ValuesThatALevelLacksAreErrorsUnlessIgnorable) {
   EXPECT_EQ(hex_of(Move(), -1), "error: Move has no version -1");
 }
 
-TEST(GeneratedCode, TagsOfLaterLevelsAreSkipped) {
+TEST(GeneratedCode, tags_of_later_levels_are_skipped) {
   Move move = newer_example();
   move.payload = SharedBytes();
   Writer writer;
@@ -118,7 +119,7 @@ TEST(GeneratedCode, TagsOfLaterLevelsAreSkipped) {
   EXPECT_EQ(old.places, move.places);
 }
 
-TEST(GeneratedCode, EveryTruncationIsRefused) {
+TEST(GeneratedCode, every_truncation_is_refused) {
   Writer writer;
   encode(newer_example(), writer, 3);
   const SharedBytes whole = writer.finish()->flatten();
@@ -129,7 +130,25 @@ TEST(GeneratedCode, EveryTruncationIsRefused) {
   }
 }
 
-TEST(GeneratedCode, KindsHaveNumbersAndNames) {
+TEST(GeneratedCode, dispatch_visits_the_command_of_a_known_type_only) {
+  int visits = 0;
+  const auto visit = [&](const Move& move) {
+    EXPECT_EQ(move, Move{});
+    ++visits;
+  };
+  EXPECT_FALSE(example::dispatch(999, visit));
+  EXPECT_EQ(visits, 0);
+  EXPECT_TRUE(example::dispatch(Move::kType, visit));
+  EXPECT_EQ(visits, 1);
+}
+
+TEST(GeneratedCode, a_command_changes_only_what_its_schema_lists) {
+  EXPECT_TRUE(example::changes_topics(Move::kType));
+  EXPECT_FALSE(example::changes_groups(Move::kType));
+  EXPECT_FALSE(example::changes_topics(999));
+}
+
+TEST(GeneratedCode, kinds_have_numbers_and_names) {
   EXPECT_EQ(static_cast<std::uint16_t>(example::CommandKind::move), Move::kType);
   EXPECT_EQ(example::to_string(example::CommandKind::move), "move");
   EXPECT_EQ(example::to_string(example::CommandKind{999}), "");

@@ -37,7 +37,8 @@ class Reader {
       : input_(std::move(input)), view_(input_.view()), memory_left_(decoded_bytes_max) {}
 
   bool ok() const { return problem_ == Problem::none; }
-  /// Meaningful when not `ok()`: `corrupt`, `too_large` or `unsupported`, with field and offset.
+  /// The first problem, if not `ok()`: `corrupt`, `too_large` or `unsupported`, with field and
+  /// offset.
   Error error() const;
   std::size_t position() const { return at_; }
   std::size_t remaining() const { return view_.size() - at_; }
@@ -54,10 +55,10 @@ class Reader {
   double float64(const char* field) { return std::bit_cast<double>(fixed<std::uint64_t>(field)); }
   Uuid uuid(const char* field);
 
-  /// Zigzag, at most 5 and 10 bytes.
+  /// These read zigzag varints of at most 5 and 10 bytes.
   std::int32_t varint(const char* field);
   std::int64_t varlong(const char* field);
-  /// Unsigned, at most 5 and 10 bytes; bits beyond the type are an error.
+  /// These read unsigned varints of at most 5 and 10 bytes; bits beyond the type are an error.
   std::uint32_t uvarint32(const char* field);
   std::uint64_t uvarint(const char* field);
 
@@ -68,23 +69,23 @@ class Reader {
   std::optional<SharedBytes> nullable_bytes(Form form, Null null, const char* field);
   BytesChain records(Form form, const char* field);
   std::optional<BytesChain> nullable_records(Form form, Null null, const char* field);
-  /// The next `size` bytes, as they are.
+  /// Reads the next `size` bytes, as they are.
   SharedBytes raw(std::size_t size, const char* field);
 
-  /// Number of elements that follow. 0 after an error, so loops end.
+  /// Reads the number of elements that follow. Returns 0 after an error, so that loops end.
   std::size_t array(Form form, ElementSize element, const char* field);
-  /// As `array`; nothing for null.
+  /// Like `array`, but returns nothing for a null array.
   std::optional<std::size_t> nullable_array(Form form, Null null, ElementSize element,
                                             const char* field);
-  /// The byte before a nullable struct: whether it follows.
+  /// Reads the byte before a nullable struct, which says whether the struct follows.
   bool struct_present(Null null, const char* field);
 
   /// Passes over a section of tagged fields that holds none we know.
   void skip_tagged_fields(const char* field);
 
-  /// For decoders: the version is not one that the message has.
+  /// Lets a decoder report that the message has no such version.
   void fail_version(const char* message, std::int16_t version);
-  /// For code that interprets what it read: `field` holds a value that cannot be.
+  /// Lets the caller report that `field` holds an impossible value.
   void fail_value(const char* field);
 
  private:

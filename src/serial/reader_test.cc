@@ -19,7 +19,7 @@ SharedBytes bytes_of(std::initializer_list<int> values) {
 
 Reader over(std::initializer_list<int> values) { return Reader(bytes_of(values)); }
 
-TEST(Reader, ReadsFixedIntegersBigEndian) {
+TEST(Reader, reads_fixed_integers_big_endian) {
   Reader r = over({0x80, 0x01, 0x02, 0xff, 0xff, 0xff, 0xfe, 0xff, 0xff, 1});
   EXPECT_EQ(r.int8("a"), -128);
   EXPECT_EQ(r.int16("b"), 0x0102);
@@ -29,7 +29,7 @@ TEST(Reader, ReadsFixedIntegersBigEndian) {
   EXPECT_TRUE(r.expect_end());
 }
 
-TEST(Reader, ReadsWideValues) {
+TEST(Reader, reads_wide_values) {
   Reader r =
       over({0x3f, 0xf8, 0, 0, 0, 0, 0, 0, 0x80, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff});
   EXPECT_EQ(r.float64("a"), 1.5);
@@ -38,9 +38,9 @@ TEST(Reader, ReadsWideValues) {
   EXPECT_TRUE(r.expect_end());
 }
 
-TEST(Reader, AnyByteButZeroIsTrue) { EXPECT_TRUE(over({7}).boolean("flag")); }
+TEST(Reader, any_byte_but_zero_is_true) { EXPECT_TRUE(over({7}).boolean("flag")); }
 
-TEST(Reader, FirstErrorStaysAndNamesFieldAndPlace) {
+TEST(Reader, first_error_stays_and_names_field_and_place) {
   Reader r = over({0, 0, 0, 1, 0});
   r.int32("Frame.first");
   EXPECT_EQ(r.int32("Frame.second"), 0);
@@ -51,7 +51,7 @@ TEST(Reader, FirstErrorStaysAndNamesFieldAndPlace) {
   EXPECT_FALSE(r.expect_end());
 }
 
-TEST(Reader, EveryTruncationOfEveryPrimitiveIsAnError) {
+TEST(Reader, every_truncation_of_every_primitive_is_an_error) {
   using Read = void (*)(Reader&);
   struct Case {
     SharedBytes input;
@@ -83,7 +83,7 @@ TEST(Reader, EveryTruncationOfEveryPrimitiveIsAnError) {
   }
 }
 
-TEST(Reader, VarintsReachTheEndsOfTheirTypes) {
+TEST(Reader, varints_reach_the_ends_of_their_types) {
   EXPECT_EQ(over({0xff, 0xff, 0xff, 0xff, 0x0f}).varint("x"),
             std::numeric_limits<std::int32_t>::min());
   EXPECT_EQ(over({0xfe, 0xff, 0xff, 0xff, 0x0f}).varint("x"),
@@ -94,7 +94,7 @@ TEST(Reader, VarintsReachTheEndsOfTheirTypes) {
             std::numeric_limits<std::uint64_t>::max());
 }
 
-TEST(Reader, VarintsBeyondTheirTypesAreErrors) {
+TEST(Reader, varints_beyond_their_types_are_errors) {
   Reader wide = over({0xff, 0xff, 0xff, 0xff, 0x1f});
   wide.uvarint32("x");
   EXPECT_FALSE(wide.ok());
@@ -109,7 +109,7 @@ TEST(Reader, VarintsBeyondTheirTypesAreErrors) {
   EXPECT_FALSE(bit65.ok());
 }
 
-TEST(Reader, NullIsAValueOnlyWhereItIsAllowed) {
+TEST(Reader, null_is_a_value_only_where_it_is_allowed) {
   EXPECT_EQ(over({0}).nullable_string(Form::compact, Null::allowed, "x"), std::nullopt);
   EXPECT_EQ(over({0xff, 0xff}).nullable_string(Form::classic, Null::allowed, "x"), std::nullopt);
   EXPECT_EQ(over({1}).nullable_string(Form::compact, Null::refused, "x"), "");
@@ -120,7 +120,7 @@ TEST(Reader, NullIsAValueOnlyWhereItIsAllowed) {
   EXPECT_TRUE(over({1}).struct_present(Null::refused, "x"));
 }
 
-TEST(Reader, AbsurdCountsAreRefusedBeforeMemoryIsTaken) {
+TEST(Reader, absurd_counts_are_refused_before_memory_is_taken) {
   Reader classic = over({0x7f, 0xff, 0xff, 0xff, 0, 0});
   EXPECT_EQ(classic.array(Form::classic, {1, 100}, "x"), 0U);
   EXPECT_FALSE(classic.ok());
@@ -136,7 +136,7 @@ TEST(Reader, AbsurdCountsAreRefusedBeforeMemoryIsTaken) {
   EXPECT_FALSE(string.ok());
 }
 
-TEST(Reader, DecodedMemoryHasABudget) {
+TEST(Reader, decoded_memory_has_a_budget) {
   Reader r(bytes_of({0, 0, 0, 4, 1, 1, 1, 1, 0, 3, 'a', 'b', 'c'}), 64);
   EXPECT_EQ(r.array(Form::classic, {1, 16}, "Message.items"), 4U);
   r.int32("Message.rest");
@@ -145,7 +145,7 @@ TEST(Reader, DecodedMemoryHasABudget) {
   EXPECT_NE(r.error().message.find("Message.name"), std::string::npos);
 }
 
-TEST(Reader, StringsHaveKafkasLimit) {
+TEST(Reader, strings_have_kafkas_limit) {
   std::string text(40000, 'x');
   // 40001 as a varint.
   text.insert(0, "\xc1\xb8\x02");
@@ -154,7 +154,7 @@ TEST(Reader, StringsHaveKafkasLimit) {
   EXPECT_TRUE(r.error().is(ErrorCode::too_large));
 }
 
-TEST(Reader, RecordsAreSlicesOfTheInput) {
+TEST(Reader, records_are_slices_of_the_input) {
   const SharedBytes input = bytes_of({0, 0, 0, 3, 1, 2, 3});
   Reader r(input);
   const BytesChain records = r.records(Form::classic, "x");
@@ -162,14 +162,14 @@ TEST(Reader, RecordsAreSlicesOfTheInput) {
   EXPECT_EQ(records.parts()[0].view().data(), input.view().subspan(4).data());
 }
 
-TEST(Reader, TrailingBytesAreAnError) {
+TEST(Reader, trailing_bytes_are_an_error) {
   Reader r = over({1, 2});
   r.int8("x");
   EXPECT_FALSE(r.expect_end());
   EXPECT_EQ(r.error().message, "end of message at byte 1: 1 bytes follow the end of the message");
 }
 
-TEST(TagReader, VisitsKnownAndSkipsUnknownTags) {
+TEST(TagReader, visits_known_and_skips_unknown_tags) {
   Reader r = over({2, 0, 2, 0x12, 0x34, 9, 3, 1, 2, 3});
   std::int16_t known = 0;
   for (TagReader tags(r, "x"); tags.next();) {
@@ -183,7 +183,7 @@ TEST(TagReader, VisitsKnownAndSkipsUnknownTags) {
   EXPECT_TRUE(r.expect_end());
 }
 
-TEST(TagReader, AKnownTagMustUseItsSize) {
+TEST(TagReader, a_known_tag_must_use_its_size) {
   for (int size : {1, 3}) {
     Reader r = over({1, 0, size, 1, 2, 3, 4});
     for (TagReader tags(r, "x"); tags.next();) r.int16("known");
@@ -191,13 +191,13 @@ TEST(TagReader, AKnownTagMustUseItsSize) {
   }
 }
 
-TEST(TagReader, AbsurdTagCountsAreRefused) {
+TEST(TagReader, absurd_tag_counts_are_refused) {
   Reader r = over({0xff, 0xff, 0xff, 0xff, 0x0f, 0, 0, 0});
   r.skip_tagged_fields("x");
   EXPECT_FALSE(r.ok());
 }
 
-TEST(Reader, RefusalsOfDecodersAreErrorsToo) {
+TEST(Reader, refusals_of_decoders_are_errors_too) {
   Reader r = over({1});
   r.fail_version("FetchRequest", -3);
   EXPECT_TRUE(r.error().is(ErrorCode::unsupported));

@@ -12,6 +12,13 @@ namespace {
 /// than copying.
 constexpr std::size_t kExternalBytesMin = 128;
 
+/// The beginning of a text that is too long for a string, cut between two characters of UTF-8.
+std::string shortened(std::string_view text) {
+  std::size_t end = kStringBytesMax - 3;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0u) == 0x80u) --end;
+  return std::string(text.substr(0, end)) + "...";
+}
+
 }  // namespace
 
 void Writer::fail(Problem problem, const char* field, std::uint64_t detail) {
@@ -123,6 +130,10 @@ void Writer::string(Form form, std::string_view value, const char* field) {
 
 void Writer::nullable_string(Form form, Null null, const std::optional<std::string>& value,
                              const char* field) {
+  // An error message may quote a name of the greatest length; its answer must go out all the same.
+  if (value && value->size() > kStringBytesMax &&
+      std::string_view(field).ends_with("error_message"))
+    return string(form, shortened(*value), field);
   if (value) return string(form, *value, field);
   if (null == Null::refused) return fail(Problem::null_refused, field, 0);
   if (form == Form::compact) {

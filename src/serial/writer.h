@@ -32,11 +32,11 @@ class Writer {
   Writer& operator=(Writer&&) = default;
 
   bool ok() const { return problem_ == Problem::none; }
-  /// Meaningful when not `ok()`.
+  /// The first problem, if not `ok()`.
   Error error() const;
   /// Bytes written so far.
   std::size_t size() const { return chain_.size() + (used_ - sealed_); }
-  /// All that was written; the writer is empty and usable afterwards.
+  /// Returns all that was written; the writer is empty and usable afterwards.
   Result<BytesChain> finish();
 
   void boolean(bool value) { fixed<std::uint8_t>(value ? 1 : 0); }
@@ -49,7 +49,7 @@ class Writer {
   void float64(double value) { fixed(std::bit_cast<std::uint64_t>(value)); }
   void uuid(const Uuid& value) { raw(value.view()); }
 
-  /// Zigzag.
+  /// These write zigzag varints.
   void varint(std::int32_t value);
   void varlong(std::int64_t value);
   void uvarint(std::uint64_t value);
@@ -61,21 +61,21 @@ class Writer {
   void bytes(Form form, const SharedBytes& value, const char* field);
   void nullable_bytes(Form form, Null null, const std::optional<SharedBytes>& value,
                       const char* field);
-  /// Added by reference.
+  /// Writes a records field, whose bytes are added by reference.
   void records(Form form, const BytesChain& value, const char* field);
   void nullable_records(Form form, Null null, const std::optional<BytesChain>& value,
                         const char* field);
 
   void array(Form form, std::size_t count, const char* field);
-  /// Nothing stands for null.
+  /// Writes the length of an array; an unset `count` stands for null.
   void nullable_array(Form form, Null null, std::optional<std::size_t> count, const char* field);
   void struct_present(Null null, bool present, const char* field);
 
-  /// Number of tagged fields that follow, each begun by `tag`.
+  /// Writes the number of tagged fields that follow, each begun by `tag`.
   void tag_count(std::uint32_t count) { uvarint(count); }
-  /// A tagged field of known size; its content is written next.
+  /// Begins a tagged field of known size; its content is written next.
   void tag(std::uint32_t number, std::size_t size);
-  /// A tagged field whose content was written into a writer of its own.
+  /// Writes a tagged field whose content was written into a writer of its own.
   void tag(std::uint32_t number, Writer content);
 
   /// Copies bytes as they are.
@@ -92,12 +92,12 @@ class Writer {
     std::size_t size_before = 0;
   };
   Placeholder begin_frame();
-  /// Fills in the number of bytes written since `begin_frame`. Before `finish`.
+  /// Fills in the number of bytes written since `begin_frame`. Call it before `finish`.
   void end_frame(Placeholder& frame);
 
-  /// For encoders: the version is not one that the message has.
+  /// Lets an encoder report that the message has no such version.
   void fail_version(const char* message, std::int16_t version);
-  /// For encoders: `field` holds a value that this version cannot carry.
+  /// Lets an encoder report that `field` holds a value which this version cannot carry.
   void fail_field(const char* field, std::int16_t version);
 
  private:
@@ -114,7 +114,7 @@ class Writer {
     std::memcpy(chunk_.data().data() + used_, bytes, size);
     used_ += size;
   }
-  /// At least 16 bytes of room afterwards.
+  /// Starts a new chunk, which has at least 16 bytes of room.
   void next_chunk();
   void seal();
   void fail(Problem problem, const char* field, std::uint64_t detail);

@@ -19,7 +19,7 @@ std::string hex_of(Writer& writer) {
   return chain ? to_hex(chain->flatten().view()) : "error: " + chain.error().message;
 }
 
-TEST(Writer, WritesFixedIntegersBigEndian) {
+TEST(Writer, writes_fixed_integers_big_endian) {
   Writer w;
   w.int8(-1);
   w.int16(0x0102);
@@ -31,7 +31,7 @@ TEST(Writer, WritesFixedIntegersBigEndian) {
   EXPECT_EQ(hex_of(w), "ff0102fffffffefffe013ff8000000000000");
 }
 
-TEST(Writer, WritesBothForms) {
+TEST(Writer, writes_both_forms) {
   Writer w;
   w.string(Form::classic, "ab", "x");
   w.string(Form::compact, "ab", "x");
@@ -50,7 +50,7 @@ TEST(Writer, WritesBothForms) {
             "ff");
 }
 
-TEST(Writer, LargeContentIsAddedByReference) {
+TEST(Writer, large_content_is_added_by_reference) {
   const SharedBytes big = SharedBytes::copy_of(as_bytes(std::string(5000, 'r')));
   BytesChain records;
   records.append(big.slice(0, 3000));
@@ -67,7 +67,7 @@ TEST(Writer, LargeContentIsAddedByReference) {
   EXPECT_EQ(chain->size(), 4U + 4 + 5000 + 4);
 }
 
-TEST(Writer, SmallContentIsCopiedSoThatTheChainStaysShort) {
+TEST(Writer, small_content_is_copied_so_that_the_chain_stays_short) {
   Writer w;
   for (int i = 0; i < 20; ++i) w.bytes(Form::compact, SharedBytes::copy_of(as_bytes("ab")), "x");
   const Result<BytesChain> chain = w.finish();
@@ -75,7 +75,7 @@ TEST(Writer, SmallContentIsCopiedSoThatTheChainStaysShort) {
   EXPECT_EQ(chain->parts().size(), 1U);
 }
 
-TEST(Writer, FramesAreFilledInAcrossChunks) {
+TEST(Writer, frames_are_filled_in_across_chunks) {
   Writer w;
   w.int8(9);
   Writer::Placeholder frame = w.begin_frame();
@@ -92,7 +92,7 @@ TEST(Writer, FramesAreFilledInAcrossChunks) {
   EXPECT_EQ(r.remaining(), 1000U);
 }
 
-TEST(Writer, TaggedContentIsPrecededByItsSize) {
+TEST(Writer, tagged_content_is_preceded_by_its_size) {
   Writer w;
   w.tag_count(2);
   w.tag(0, 4);
@@ -106,7 +106,7 @@ TEST(Writer, TaggedContentIsPrecededByItsSize) {
             "04616263");
 }
 
-TEST(Writer, FirstErrorStaysAndIsReturned) {
+TEST(Writer, first_error_stays_and_is_returned) {
   Writer w;
   w.string(Form::compact, std::string(32768, 'a'), "Topic.name");
   w.nullable_bytes(Form::classic, Null::refused, std::nullopt, "Topic.other");
@@ -116,7 +116,7 @@ TEST(Writer, FirstErrorStaysAndIsReturned) {
   EXPECT_EQ(w.size(), 0U);
 }
 
-TEST(Writer, NullWhereItIsRefusedIsAnError) {
+TEST(Writer, null_where_it_is_refused_is_an_error) {
   Writer w;
   w.struct_present(Null::refused, false, "Group.assignment");
   EXPECT_TRUE(w.error().is(ErrorCode::unsupported));
@@ -125,13 +125,13 @@ TEST(Writer, NullWhereItIsRefusedIsAnError) {
   EXPECT_EQ(outer.error().message, "Group.assignment: null is not allowed in this version");
 }
 
-TEST(Writer, ErrorsOfEncodersNameFieldAndVersion) {
+TEST(Writer, errors_of_encoders_name_field_and_version) {
   Writer w;
   w.fail_field("FetchRequest.replica_id", 15);
   EXPECT_EQ(w.error().message, "FetchRequest.replica_id holds a value that version 15 lacks");
 }
 
-TEST(Writer, WhatItWritesAReaderReads) {
+TEST(Writer, what_it_writes_a_reader_reads) {
   const std::uint32_t seed = std::random_device()();
   SCOPED_TRACE("seed " + std::to_string(seed));
   std::mt19937_64 random(seed);

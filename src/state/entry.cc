@@ -16,7 +16,7 @@ namespace {
 constexpr std::string_view kMagic = "WEIRLOG1";
 constexpr std::uint16_t kFormat = 1;
 
-// docs/formats/entry.md
+// These sizes and numbers mirror docs/formats/entry.md.
 constexpr std::size_t kFixedBytes = 108;
 constexpr std::size_t kSectionBytes = 16;
 constexpr std::size_t kCrcBytes = 4;
@@ -31,19 +31,26 @@ struct Section {
   std::uint32_t stored = 0;
   std::uint32_t raw = 0;
   std::uint32_t crc = 0;
-  /// Not stored: sections follow each other.
+  /// The offset is computed, not stored: sections follow each other.
   std::uint64_t offset = 0;
 };
 
 // --- encoding ---
 
-std::vector<std::byte> encode_groups(std::span<const CommandGroup> groups) {
+std::vector<std::byte> encode_groups(std::span<const CommandGroup> groups, FeatureLevel level,
+                                     std::size_t inline_left) {
   std::vector<std::byte> out;
   append_varint(out, groups.size());
   for (const CommandGroup& group : groups) {
     Bytes incarnation = group.incarnation.view();
     out.insert(out.end(), incarnation.begin(), incarnation.end());
     append_varint(out, group.first.value);
+    if (level >= kLevel2) {
+      const std::size_t share = &group == &groups.back() ? inline_left : group.inline_bytes;
+      ENSURE(share <= inline_left);
+      inline_left -= share;
+      append_varint(out, share);
+    }
     append_varint(out, group.commands.size());
     for (const EncodedCommand& command : group.commands) {
       append_varint(out, command.type);
@@ -55,8 +62,7 @@ std::vector<std::byte> encode_groups(std::span<const CommandGroup> groups) {
   return out;
 }
 
-SharedBytes pack_commands(std::span<const CommandGroup> groups, Section& section) {
-  std::vector<std::byte> raw = encode_groups(groups);
+SharedBytes pack_commands(const std::vector<std::byte>& raw, Section& section) {
   section.kind = kCommandsSection;
   section.raw = narrow<std::uint32_t>(raw.size());
   SharedBytes stored;
@@ -143,7 +149,7 @@ std::optional<Section> find_section(const std::vector<Section>& sections, std::u
   return found;
 }
 
-/// The commands section as it was before compression; nothing if it cannot be.
+/// Returns the commands section uncompressed, or nothing if that fails.
 std::optional<SharedBytes> unpack(const SharedBytes& stored, const Section& section) {
   if (section.raw > kEntryCommandBytesMax) return std::nullopt;
   if (section.codec == kCodecNone && section.stored == section.raw) return stored;
@@ -153,7 +159,8 @@ std::optional<SharedBytes> unpack(const SharedBytes& stored, const Section& sect
   return SharedBytes(*raw);
 }
 
-bool decode_groups(const SharedBytes& raw, std::vector<CommandGroup>& groups) {
+bool decode_groups(const SharedBytes& raw, EntryView& entry) {
+  std::uint32_t inline_left = entry.inline_bytes;
   VarintReader in(raw.view());
   std::uint64_t items = in.next_at_most(kEntryCommandsMax);
   std::uint64_t group_count = items;
@@ -163,6 +170,10 @@ bool decode_groups(const SharedBytes& raw, std::vector<CommandGroup>& groups) {
     if (!in.ok()) return false;
     group.incarnation = Incarnation::from_bytes(incarnation);
     group.first = CommandCounter(in.next());
+    if (entry.header.level >= kLevel2) {
+      group.inline_bytes = static_cast<std::uint32_t>(in.next_at_most(inline_left));
+      inline_left -= group.inline_bytes;
+    }
     std::uint64_t count = in.next_at_most(kEntryCommandsMax - items);
     items += count;
     for (std::uint64_t i = 0; i < count && in.ok(); ++i) {
@@ -176,15 +187,14 @@ bool decode_groups(const SharedBytes& raw, std::vector<CommandGroup>& groups) {
       command.body = raw.slice(at, size);
       group.commands.push_back(std::move(command));
     }
-    groups.push_back(std::move(group));
+    entry.groups.push_back(std::move(group));
   }
   return in.ok() && in.remaining() == 0;
 }
 
-bool decode_commands(const SharedBytes& stored, const Section& section,
-                     std::vector<CommandGroup>& groups) {
+bool decode_commands(const SharedBytes& stored, const Section& section, EntryView& entry) {
   std::optional<SharedBytes> raw = unpack(stored, section);
-  return raw && decode_groups(*raw, groups);
+  return raw && decode_groups(*raw, entry);
 }
 
 }  // namespace
@@ -194,7 +204,8 @@ Hash128 cluster_tag_of(std::string_view cluster_id) { return hash128(as_bytes(cl
 BytesChain encode_entry(const EntryHeader& header, std::span<const CommandGroup> groups,
                         const BytesChain& inline_data) {
   Section commands;
-  SharedBytes packed = pack_commands(groups, commands);
+  SharedBytes packed =
+      pack_commands(encode_groups(groups, header.level, inline_data.size()), commands);
   Section inlined{.kind = kInlineSection};
   inlined.stored = narrow<std::uint32_t>(inline_data.size());
   inlined.raw = inlined.stored;
@@ -255,7 +266,7 @@ Result<EntryView> decode_entry(const SharedBytes& bytes) {
   SharedBytes stored = bytes.slice(commands->offset, commands->stored);
   if (codec::crc32c(stored.view()) != commands->crc)
     return corrupt("the checksum of its commands does not match");
-  if (!decode_commands(stored, *commands, entry.groups)) {
+  if (!decode_commands(stored, *commands, entry)) {
     entry.groups.clear();
     entry.malformed = true;
   }

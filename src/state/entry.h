@@ -1,5 +1,5 @@
-// Entry codec: one object of the commit log. docs/formats/entry.md is the page, entry_golden_test
-// the proof.
+// Entry codec: one object of the commit log. docs/formats/entry.md describes the layout, and
+// golden_test.cc pins it.
 //
 // An entry is a fixed header, a commands section and an inline section (record data of small
 // flushes). Replay and pushes carry header and commands only, so everything here works without the
@@ -24,8 +24,11 @@
 
 namespace weir::state {
 
+/// docs/formats/feature-levels.md lists what changes with level 2.
+inline constexpr FeatureLevel kLevel2{2};
+
 struct EntryHeader {
-  /// `cluster_tag_of` the cluster id.
+  /// Identifies the cluster; `cluster_tag_of` derives it from the cluster id.
   Hash128 cluster_tag;
   Position position;
   /// Nonce of the entry before; nil at genesis.
@@ -51,10 +54,14 @@ struct CommandGroup {
   Incarnation incarnation;
   CommandCounter first;
   std::vector<EncodedCommand> commands;
+  /// From level 2, the size of the group's share of the inline section. Shares lie in the order of
+  /// the groups, and commands count from the beginning of theirs, so a group is valid in any entry.
+  std::uint32_t inline_bytes = 0;
 };
 
-/// Header and commands are the first part of the chain; `inline_data` follows by reference.
-/// Requires groups within the limits of limits.h.
+/// Encodes header and commands as the first part of a chain; `inline_data` follows by reference.
+/// The groups must be within the limits of limits.h. The last group's share of `inline_data` is
+/// what the others leave.
 BytesChain encode_entry(const EntryHeader& header, std::span<const CommandGroup> groups,
                         const BytesChain& inline_data);
 
@@ -62,7 +69,7 @@ struct EntryView {
   EntryHeader header;
   /// The commands section is intact but makes no sense; `groups` is empty.
   bool malformed = false;
-  /// Bodies share memory with `whole`, or with the decompressed section.
+  /// The commands' bodies share memory with `whole`, or with the decompressed section.
   std::vector<CommandGroup> groups;
   SharedBytes whole;
   /// Where the inline section lies in the entry, whether or not `whole` holds it.
@@ -71,10 +78,10 @@ struct EntryView {
   std::uint32_t inline_crc = 0;
 };
 
-/// `bytes` is an entry with or without its inline section. Errors: corrupt, unsupported.
+/// Decodes an entry, with or without its inline section. Errors: corrupt, unsupported.
 Result<EntryView> decode_entry(const SharedBytes& bytes);
 
-/// The inline bytes, after checking their checksum. Errors: corrupt (also if `whole` lacks them).
+/// Verifies and returns the inline bytes. Errors: corrupt (also if `whole` lacks them).
 Result<SharedBytes> inline_section(const EntryView& entry);
 
 }  // namespace weir::state

@@ -103,9 +103,9 @@ void look_up(benchmark::State& bench) {
   std::mt19937_64 random(2);
   const State& state = flushes.state();
   for (auto _ : bench) {
-    PartitionRef at{flushes.topics()[random() % kTopics],
-                    PartitionIndex(static_cast<std::int32_t>(random() % kPartitionsPerTopic))};
-    std::optional<PartitionInfo> info = state.partition(at);
+    api::PartitionRef at{flushes.topics()[random() % kTopics],
+                         PartitionIndex(static_cast<std::int32_t>(random() % kPartitionsPerTopic))};
+    std::optional<api::PartitionInfo> info = state.partition(at);
     benchmark::DoNotOptimize(info);
     Offset from(info->end.value - 1);
     state.visit_spans(at, from, [](const SpanInfo& span) {

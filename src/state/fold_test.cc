@@ -84,7 +84,7 @@ TEST(Fold, digests_are_kept_for_4096_positions) {
   EXPECT_FALSE(cluster.state().digest_at(Position(last + 1)).has_value());
 }
 
-// --- duty 4d ---
+// --- each command takes effect once, in the order of its counter ---
 
 CommandGroup vouches(std::uint64_t first, std::size_t count, std::uint64_t broker = 1) {
   CommandGroup group{broker_id(broker), CommandCounter(first), {}};
@@ -114,7 +114,7 @@ TEST(Fold, a_refusal_consumes_the_counter) {
   Cluster cluster;
   CommandOutcome outcome = cluster.propose_encoded({999, SharedBytes()}, {});
   EXPECT_EQ(outcome.status, CommandStatus::refused);
-  EXPECT_EQ(outcome.refusal, Refusal::unsupported_level);
+  EXPECT_EQ(outcome.refusal, api::Refusal::unsupported_level);
   EXPECT_EQ(cluster.state().last_counter(broker_id(1)), CommandCounter(2));
 }
 
@@ -125,17 +125,17 @@ TEST(Fold, refuses_what_does_not_decode_and_what_goes_on_behind_its_end) {
   longer.push_back('\0');
   EXPECT_EQ(
       cluster.propose_encoded({command.type, SharedBytes::copy_of(as_bytes(longer))}, {}).refusal,
-      Refusal::malformed);
+      api::Refusal::malformed);
   EXPECT_EQ(cluster.propose_encoded({command.type, command.body.slice(0, 2)}, {}).refusal,
-            Refusal::malformed);
-  EXPECT_EQ(cluster.propose_encoded(command, {}).refusal, Refusal::none);
+            api::Refusal::malformed);
+  EXPECT_EQ(cluster.propose_encoded(command, {}).refusal, api::Refusal::none);
 }
 
 TEST(Fold, commands_of_unregistered_incarnations_are_refused) {
   Cluster cluster;
   Folded folded = cluster.fold(cluster.log().entry({vouches(1, 2, 9)}));
   for (const CommandOutcome& outcome : folded.outcomes)
-    EXPECT_EQ(outcome.refusal, Refusal::not_registered);
+    EXPECT_EQ(outcome.refusal, api::Refusal::not_registered);
 }
 
 // --- genesis ---
@@ -180,7 +180,7 @@ TEST(Genesis, that_is_not_alone_or_not_right_is_refused_and_the_log_goes_on) {
   for (const std::vector<CommandGroup>& groups : bad) {
     State state;
     for (const CommandOutcome& outcome : state.apply(decoded(first_entry(groups))).outcomes)
-      EXPECT_EQ(outcome.refusal, Refusal::malformed);
+      EXPECT_EQ(outcome.refusal, api::Refusal::malformed);
     EXPECT_EQ(state.cluster_id(), "");
     EXPECT_EQ(state.position(), Position(0));
   }
@@ -191,13 +191,13 @@ TEST(Genesis, at_a_level_that_no_command_can_have_is_refused) {
   entry.header.level = FeatureLevel(65'535);
   entry.groups = {{Incarnation(), CommandCounter(0), {encoded(some_genesis())}}};
   State state;
-  EXPECT_EQ(state.apply(entry).outcomes.at(0).refusal, Refusal::malformed);
+  EXPECT_EQ(state.apply(entry).outcomes.at(0).refusal, api::Refusal::malformed);
 }
 
 TEST(Genesis, comes_once) {
   Cluster cluster;
-  EXPECT_EQ(cluster.propose(some_genesis()).refusal, Refusal::malformed);
-  EXPECT_EQ(cluster.propose(some_genesis(), 77).refusal, Refusal::malformed);
+  EXPECT_EQ(cluster.propose(some_genesis()).refusal, api::Refusal::malformed);
+  EXPECT_EQ(cluster.propose(some_genesis(), 77).refusal, api::Refusal::malformed);
   EXPECT_EQ(cluster.state().cluster_id(), "test-cluster");
 }
 
@@ -206,20 +206,22 @@ TEST(Genesis, comes_once) {
 TEST(Cluster_values, a_feature_level_that_a_broker_lacks_is_refused) {
   Cluster cluster;
   EXPECT_EQ(cluster.propose(command::RaiseFeatureLevel{.feature_level = 2}).refusal,
-            Refusal::unsupported_level);
+            api::Refusal::unsupported_level);
   EXPECT_EQ(cluster.propose(command::RaiseFeatureLevel{.feature_level = 1}).refusal,
-            Refusal::guard_mismatch);
+            api::Refusal::guard_mismatch);
   EXPECT_EQ(cluster.state().level(), FeatureLevel(1));
 }
 
 TEST(Cluster_values, the_horizon_only_rises_and_stays_in_the_past) {
   Cluster cluster;
   cluster.add_topic("t", 1);
-  EXPECT_EQ(cluster.propose(command::AdvanceHorizon{.horizon = 2}).refusal, Refusal::none);
+  EXPECT_EQ(cluster.propose(command::AdvanceHorizon{.horizon = 2}).refusal, api::Refusal::none);
   EXPECT_EQ(cluster.propose(command::AdvanceHorizon{.horizon = 2}).refusal,
-            Refusal::guard_mismatch);
-  EXPECT_EQ(cluster.propose(command::AdvanceHorizon{.horizon = 1'000}).refusal, Refusal::malformed);
-  EXPECT_EQ(cluster.propose(command::AdvanceHorizon{.horizon = -1}).refusal, Refusal::malformed);
+            api::Refusal::guard_mismatch);
+  EXPECT_EQ(cluster.propose(command::AdvanceHorizon{.horizon = 1'000}).refusal,
+            api::Refusal::malformed);
+  EXPECT_EQ(cluster.propose(command::AdvanceHorizon{.horizon = -1}).refusal,
+            api::Refusal::malformed);
   EXPECT_EQ(cluster.state().horizon(), Position(2));
 }
 
@@ -228,14 +230,14 @@ TEST(Cluster_values, the_newest_snapshots_are_noted) {
   for (std::int64_t i = 0; i < 10; ++i) {
     auto at = static_cast<std::int64_t>(cluster.state().position()->value);
     command::NoteSnapshot note{.snapshot_position = at, .snapshot_counter = i, .bytes = 5};
-    EXPECT_EQ(cluster.propose(note).refusal, Refusal::none);
-    EXPECT_EQ(cluster.propose(note).refusal, Refusal::guard_mismatch);
+    EXPECT_EQ(cluster.propose(note).refusal, api::Refusal::none);
+    EXPECT_EQ(cluster.propose(note).refusal, api::Refusal::guard_mismatch);
   }
   ASSERT_EQ(cluster.state().noted_snapshots().size(), 4u);
   EXPECT_EQ(cluster.state().noted_snapshots().back().counter, 9u);
   EXPECT_EQ(cluster.state().noted_snapshots().back().writer, broker_id(1));
   EXPECT_EQ(cluster.propose(command::NoteSnapshot{.snapshot_position = 1'000}).refusal,
-            Refusal::malformed);
+            api::Refusal::malformed);
 }
 
 TEST(Cluster_values, producer_ids_are_given_out_once) {
@@ -243,7 +245,8 @@ TEST(Cluster_values, producer_ids_are_given_out_once) {
   EXPECT_EQ(cluster.propose(command::AllocateProducerIds{.count = 1'000}).items.at(0).value, 0);
   EXPECT_EQ(cluster.propose(command::AllocateProducerIds{.count = 5}).items.at(0).value, 1'000);
   EXPECT_EQ(cluster.state().next_producer_id(), ProducerId(1'005));
-  EXPECT_EQ(cluster.propose(command::AllocateProducerIds{.count = 0}).refusal, Refusal::malformed);
+  EXPECT_EQ(cluster.propose(command::AllocateProducerIds{.count = 0}).refusal,
+            api::Refusal::malformed);
 }
 
 }  // namespace

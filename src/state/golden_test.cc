@@ -3,7 +3,8 @@
 // A log, its digest at every position, and one sample per format. What an older program wrote must
 // be read and folded the same for ever, so a difference here is a bug or a new feature level, never
 // a reason to write the files again (tests/golden-logs/README.md).
-// Formats: docs/formats/entry.md, docs/formats/commands.md, docs/formats/snapshot.md.
+// Formats: docs/formats/entry.md, docs/formats/commands.md, docs/formats/snapshot.md,
+// docs/formats/feature-levels.md.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -13,6 +14,9 @@
 #include <sstream>
 #include <string>
 
+#include "state/commands/advance_start.h"
+#include "state/commands/append_spans.h"
+#include "state/commands/replace_spans.h"
 #include "state/snapshot/format.h"
 #include "state/snapshot/snapshot.h"
 #include "state/testing/command_samples.h"
@@ -24,7 +28,7 @@ namespace {
 using testing::CommandSample;
 using testing::RandomLog;
 
-const std::string kDirectory = WEIR_GOLDEN_LOGS "/level-1/";
+const std::string kDirectory = WEIR_GOLDEN_LOGS "/";
 
 bool writing() { return std::getenv("WEIR_WRITE_GOLDEN_LOGS") != nullptr; }
 bool exists(const std::string& name) { return std::ifstream(kDirectory + name).good(); }
@@ -81,6 +85,11 @@ struct GoldenLog {
   /// The types of commands that are applied in it.
   std::uint16_t first = 0;
   std::uint16_t last = 0;
+  testing::LevelRange levels{};
+
+  std::string file(const std::string& kind, const std::string& suffix) const {
+    return "level-" + std::to_string(levels.last.value) + "/" + kind + name + suffix;
+  }
 };
 const std::vector<GoldenLog> kLogs = {
     {"", 20'260'101, 1, 17},
@@ -88,7 +97,7 @@ const std::vector<GoldenLog> kLogs = {
 };
 
 void record_log(const GoldenLog& golden) {
-  RandomLog random(golden.seed);
+  RandomLog random(golden.seed, golden.levels);
   State state;
   std::string log;
   for (int i = 0; i < 400; ++i) {
@@ -100,12 +109,12 @@ void record_log(const GoldenLog& golden) {
     append_entry(log, kept);
     state.apply(*view);
   }
-  write_file("log" + golden.name + ".bin", log);
+  write_file(golden.file("log", ".bin"), log);
 }
 
 /// A recorded log is never recorded again.
 bool writing_log(const GoldenLog& golden) {
-  return writing() && !exists("digests" + golden.name + ".txt");
+  return writing() && !exists(golden.file("digests", ".txt"));
 }
 
 void replay(const GoldenLog& golden) {
@@ -113,7 +122,7 @@ void replay(const GoldenLog& golden) {
   State state;
   std::string digests;
   std::map<std::pair<std::uint16_t, CommandStatus>, int> seen;
-  for (const SharedBytes& bytes : entries_of(read_file("log" + golden.name + ".bin"))) {
+  for (const SharedBytes& bytes : entries_of(read_file(golden.file("log", ".bin")))) {
     Result<EntryView> entry = decode_entry(bytes);
     ASSERT_TRUE(entry.has_value()) << describe(entry.error());
     Folded folded = state.apply(*entry);
@@ -124,13 +133,13 @@ void replay(const GoldenLog& golden) {
         ++seen[{command.type, folded.outcomes.at(next++).status}];
     }
   }
-  std::string digests_name = "digests" + golden.name + ".txt";
+  std::string digests_name = golden.file("digests", ".txt");
   if (writing_log(golden)) write_file(digests_name, digests);
   EXPECT_EQ(digests, read_file(digests_name));
   // The log is worth its bytes: each command was applied in it.
   for (const CommandSample& sample : testing::command_samples()) {
     std::uint16_t type = sample.command.type;
-    if (sample.name == "RaiseFeatureLevel") continue;  // there is no higher level yet
+    if (sample.name == "RaiseFeatureLevel" && golden.levels.first == golden.levels.last) continue;
     if (type < golden.first || type > golden.last) continue;
     EXPECT_GT((seen[{type, CommandStatus::applied}]), 0) << sample.name;
   }
@@ -141,7 +150,7 @@ TEST(GoldenLog, of_level_1_folds_to_the_recorded_digest_at_every_position) {
 }
 
 TEST(GoldenLog, without_some_commands_gives_other_digests) {
-  std::vector<SharedBytes> entries = entries_of(read_file("log.bin"));
+  std::vector<SharedBytes> entries = entries_of(read_file("level-1/log.bin"));
   State state;
   for (std::size_t i = 0; i < 20; ++i) {
     Result<EntryView> entry = decode_entry(entries.at(i));
@@ -149,7 +158,7 @@ TEST(GoldenLog, without_some_commands_gives_other_digests) {
     if (i > 0 && i < 10) entry->groups.clear();
     state.apply(*entry);
   }
-  EXPECT_EQ(read_file("digests.txt").find(digest_line(state)), std::string::npos);
+  EXPECT_EQ(read_file("level-1/digests.txt").find(digest_line(state)), std::string::npos);
 }
 
 // --- formats ---
@@ -160,8 +169,8 @@ TEST(GoldenFormat, of_commands) {
     lines += std::to_string(sample.command.type) + ' ' + sample.name + ' ' +
              to_hex(sample.command.body.view()) + '\n';
   }
-  if (writing()) write_file("commands.txt", lines);
-  EXPECT_EQ(lines, read_file("commands.txt"));
+  if (writing()) write_file("level-1/commands.txt", lines);
+  EXPECT_EQ(lines, read_file("level-1/commands.txt"));
 }
 
 TEST(GoldenFormat, of_entries) {
@@ -179,7 +188,7 @@ TEST(GoldenFormat, of_entries) {
   groups[0].commands.push_back({5, SharedBytes::copy_of(as_bytes("body"))});
   BytesChain inlined(SharedBytes::copy_of(as_bytes("inline data")));
   SharedBytes entry = encode_entry(header, groups, inlined).flatten();
-  expect_golden("entry.bin", as_text(entry.view()));
+  expect_golden("level-1/entry.bin", as_text(entry.view()));
 }
 
 /// Compression may give other bytes with another library; what was written must be readable.
@@ -188,10 +197,10 @@ TEST(GoldenFormat, of_compressed_entries_is_readable) {
   groups[0].commands.push_back({5, SharedBytes::copy_of(as_bytes(std::string(2'000, 'z')))});
   if (writing()) {
     SharedBytes entry = encode_entry(EntryHeader(), groups, {}).flatten();
-    write_file("entry-zstd.bin", as_text(entry.view()));
+    write_file("level-1/entry-zstd.bin", as_text(entry.view()));
   }
   Result<EntryView> entry =
-      decode_entry(SharedBytes::copy_of(as_bytes(read_file("entry-zstd.bin"))));
+      decode_entry(SharedBytes::copy_of(as_bytes(read_file("level-1/entry-zstd.bin"))));
   ASSERT_TRUE(entry.has_value());
   ASSERT_EQ(entry->groups.size(), 1u);
   EXPECT_EQ(as_text(entry->groups[0].commands.at(0).body.view()), std::string(2'000, 'z'));
@@ -199,14 +208,14 @@ TEST(GoldenFormat, of_compressed_entries_is_readable) {
 
 TEST(GoldenFormat, of_snapshots) {
   State state;
-  std::vector<SharedBytes> entries = entries_of(read_file("log.bin"));
+  std::vector<SharedBytes> entries = entries_of(read_file("level-1/log.bin"));
   for (std::size_t i = 0; i < 60; ++i) state.apply(*decode_entry(entries.at(i)));
   SnapshotWriter writer(state);
   while (!writer.step(100)) {
   }
   SharedBytes fresh = writer.finish().flatten();
-  if (writing()) write_file("snapshot.bin", as_text(fresh.view()));
-  SharedBytes golden = SharedBytes::copy_of(as_bytes(read_file("snapshot.bin")));
+  if (writing()) write_file("level-1/snapshot.bin", as_text(fresh.view()));
+  SharedBytes golden = SharedBytes::copy_of(as_bytes(read_file("level-1/snapshot.bin")));
   Result<State> loaded = load_snapshot(golden);
   ASSERT_TRUE(loaded.has_value()) << describe(loaded.error());
   EXPECT_EQ(loaded->digest(), state.digest());
@@ -221,6 +230,53 @@ TEST(GoldenFormat, of_snapshots) {
     EXPECT_EQ(old_header->sections[i].count, new_header->sections[i].count);
     EXPECT_EQ(old_header->sections[i].bytes, new_header->sections[i].bytes);
   }
+}
+
+// --- level 2 ---
+
+TEST(GoldenLevel2, a_log_that_is_raised_folds_to_the_recorded_digest_at_every_position) {
+  replay({"", 20'260'201, 1, 42, {.last = kLevel2}});
+}
+
+TEST(GoldenLevel2, its_snapshot_loads) {
+  State state;
+  for (const SharedBytes& entry : entries_of(read_file("level-2/log.bin")))
+    state.apply(*decode_entry(entry));
+  if (writing()) {
+    SnapshotWriter writer(state);
+    while (!writer.step(100)) {
+    }
+    write_file("level-2/snapshot.bin", as_text(writer.finish().flatten().view()));
+  }
+  const SharedBytes golden = SharedBytes::copy_of(as_bytes(read_file("level-2/snapshot.bin")));
+  Result<State> loaded = load_snapshot(golden);
+  ASSERT_TRUE(loaded.has_value()) << describe(loaded.error());
+  EXPECT_EQ(loaded->digest(), state.digest());
+  const SnapshotHeader header = decode_snapshot_header(golden.view()).value();
+  for (SectionKind kind : {SectionKind::resume_points, SectionKind::segments_with_ended})
+    EXPECT_EQ(std::ranges::count(header.sections, static_cast<std::uint16_t>(kind),
+                                 &SnapshotSection::kind),
+              1);
+}
+
+TEST(GoldenLevel2, an_entry_with_all_new_fields_has_the_recorded_bytes) {
+  const auto id = testing::id_of<Uuid>(1);
+  NewSpan span = testing::run_span(id, 0, 1, testing::run_of(2, 3, 4));
+  span.run->resumes = true;
+  const command::AppendSpans append{.columns = encode_spans({&span, 1}), .segment_writer = id};
+  const command::AdvanceStart advance{.partitions = {{.guard_defaults_version = 5}}};
+  const command::ReplaceSpans replace{.runs = {{.spans = {{.written_ms = 6}},
+                                                .guard_config_version = 7,
+                                                .guard_defaults_version = 8}},
+                                      .segment_writer = id};
+  const std::vector<CommandGroup> groups = {
+      {testing::broker_id(1), CommandCounter(9), {testing::encoded(append)}, 3},
+      {testing::broker_id(2),
+       CommandCounter(10),
+       {testing::encoded(advance), testing::encoded(replace)},
+       4}};
+  const SharedBytes entry = encode_entry({.level = kLevel2}, groups, testing::filler(7)).flatten();
+  expect_golden("level-2/entry.bin", as_text(entry.view()));
 }
 
 }  // namespace

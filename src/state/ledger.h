@@ -4,14 +4,16 @@
 // takes the unit's old hash out of the digest and puts the new one in, and notes changed
 // partitions. A unit that does not exist yet, or no more, is not `live()` and has no hash, so
 // creating and removing are edits as well.
+//
+// Tests: fold_test.cc and snapshot/snapshot_test.cc.
 #pragma once
 
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/hash.h"
-#include "state/catalog.h"
 #include "state/limits.h"
 #include "state/partitions/partition.h"
 #include "state/state.h"
@@ -33,8 +35,9 @@ class GroupOffset;
 class Meta;
 class LogClock;
 class DigestVotes;
+class ResumePoints;
 
-/// A running snapshot. Each unit is shown before every change; it may not change the state.
+/// A running snapshot. It is shown each unit before every change, and may not change the state.
 class SnapshotSink {
  public:
   virtual ~SnapshotSink() = default;
@@ -47,13 +50,14 @@ class SnapshotSink {
   virtual void before_change(Group& unit) = 0;
   virtual void before_change(GroupMember& unit) = 0;
   virtual void before_change(GroupOffset& unit) = 0;
-  // Few and small: a snapshot writes them when it begins.
+  // These units are few and small, so a snapshot writes them when it begins.
   void before_change(Broker&) {}
   void before_change(BrokerConfigs&) {}
   void before_change(ResourceConfigs&) {}
   void before_change(Meta&) {}
   void before_change(LogClock&) {}
   void before_change(DigestVotes&) {}
+  void before_change(ResumePoints&) {}
 };
 
 class Ledger {
@@ -66,7 +70,7 @@ class Ledger {
     digest_ += unit.hash();
     note_changed(unit);
   }
-  /// Groups and members note themselves by name (GroupTable): the engine's timers look at these.
+  /// These list changed groups and signs of life by name, for the engine's timers.
   void note_group(std::string_view id) {
     if (changed_groups_.all) return;
     if (changed_groups_.groups.size() == kChangedGroupsMax) {
@@ -83,7 +87,7 @@ class Ledger {
     }
     changed_groups_.signs.emplace_back(group, member);
   }
-  /// Number of the present list, to note each thing once.
+  /// Numbers the present list of changed groups, so that a unit can remember that it is on it.
   std::uint32_t groups_round() const { return groups_round_; }
   ChangedGroups take_changed_groups() {
     ++groups_round_;
@@ -92,7 +96,7 @@ class Ledger {
 
   const Hash128& digest() const { return digest_; }
 
-  /// One sink at a time; null ends it.
+  /// Attaches a running snapshot, or detaches it if given null. Only one may run at a time.
   void set_sink(SnapshotSink* sink) {
     ENSURE(sink == nullptr || sink_ == nullptr);
     sink_ = sink;
@@ -100,12 +104,12 @@ class Ledger {
   /// Number of the running or last snapshot.
   std::uint32_t snapshot = 0;
 
-  /// For a state that was loaded.
+  /// Reports every partition and group as changed, as is needed after loading a snapshot.
   void set_all_changed() {
     changed_ = {.all = true, .partitions = {}};
     changed_groups_ = {.all = true, .groups = {}, .signs = {}};
   }
-  ChangedPartitions take_changed() {
+  ChangedPartitions take_changed_partitions() {
     ++changed_round_;
     return std::exchange(changed_, {});
   }

@@ -1,6 +1,8 @@
 // Little-endian fields of our own headers (entries, snapshots), in memory of known size.
 //
 // Both abort outside of their memory: whoever reads a file checks the length of the header first.
+//
+// Tests: entry_test.cc and golden_test.cc.
 #pragma once
 
 #include <bit>

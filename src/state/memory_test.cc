@@ -51,7 +51,7 @@ class Appender {
     entry_.groups[0].commands[0] = encoded(command);
     Folded folded = state_.apply(entry_);
     for (const ItemOutcome& item : folded.outcomes.at(0).items)
-      ENSURE(item.refusal == Refusal::none);
+      ENSURE(item.refusal == api::Refusal::none);
   }
 
  private:

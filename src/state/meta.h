@@ -1,4 +1,6 @@
 // Meta: the single values of the state, as one unit.
+//
+// Tests: fold_test.cc and snapshot/snapshot_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +14,7 @@
 
 namespace weir::state {
 
-/// Changed as a whole, inside an edit.
+/// The values that exist once per cluster. They change together, inside an edit.
 struct MetaValues {
   std::optional<Position> position;
   Nonce nonce;
@@ -20,7 +22,7 @@ struct MetaValues {
   std::int64_t created_ms = 0;
   FeatureLevel level;
   std::int64_t next_producer_id = 0;
-  /// Of the next object, inline or segment.
+  /// The sequence number of the next object, whether inline or a segment.
   std::uint64_t next_object = 0;
   /// Counts accepted producer runs; orders producers by their last use.
   std::uint64_t producer_uses = 0;

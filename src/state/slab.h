@@ -3,6 +3,8 @@
 // Partitions and producers refer to each other by 4-byte slots, and a chunk of neighbours is
 // allocated at once. Slot numbers depend on history and so mean nothing outside of this process:
 // they are neither hashed nor written to a snapshot.
+//
+// Tests: producers/producer_table_test.cc and size_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +25,7 @@ class Slab {
   T& operator[](Slot slot) { return chunks_[slot / kChunk][slot % kChunk]; }
   const T& operator[](Slot slot) const { return chunks_[slot / kChunk][slot % kChunk]; }
 
-  /// A default-constructed T.
+  /// Returns the slot of a new, default-constructed T.
   Slot allocate() {
     ++used_;
     if (!free_.empty()) {

@@ -3,6 +3,8 @@
 // Open addressing over 4-byte slots, 6 to 13 bytes per key. The caller gives the hash of the key it
 // looks for, and a function that gives the hash of a stored slot again (for growing and erasing).
 // Nothing depends on the order of the table.
+//
+// Tests: producers/producer_table_test.cc and size_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +14,7 @@
 
 namespace weir::state {
 
-/// Spreads a number over 64 bits; not a contract.
+/// Spreads a number over 64 bits. The result is never persisted, so the function may change.
 inline std::uint64_t mix(std::uint64_t x) {
   x ^= x >> 32;
   x *= 0xd6e8feb86659fd93u;
@@ -41,7 +43,7 @@ class SlotIndex {
     ++used_;
   }
 
-  /// `slot` must be in the index under `hash`.
+  /// Removes `slot`, which must be in the index under `hash`.
   template <class HashOf>
   void erase(std::uint64_t hash, Slot slot, HashOf&& hash_of) {
     std::size_t hole = hash & mask();

@@ -13,6 +13,9 @@ constexpr std::uint64_t kInt32Max = std::numeric_limits<std::int32_t>::max();
 /// Partition, bytes, records, batches and timestamp take a byte each.
 constexpr std::size_t kSpanBytesMin = 5;
 
+/// ProducerRun::resumes is stored in the column of epochs, above their 15 bits.
+constexpr std::uint64_t kResumesBit = 0x8000;
+
 using Out = std::vector<std::byte>;
 
 /// Topics in the order of their first use, and for each stretch of spans of one topic the topic's
@@ -60,7 +63,9 @@ void encode_runs(std::span<const NewSpan> spans, Out& out) {
     producer = span.run->producer.value;
   }
   for (const NewSpan& span : spans) {
-    if (span.run) append_varint(out, static_cast<std::uint64_t>(span.run->epoch.value));
+    if (!span.run) continue;
+    append_varint(out, static_cast<std::uint64_t>(span.run->epoch.value) |
+                           (span.run->resumes ? kResumesBit : 0));
   }
   for (const NewSpan& span : spans) {
     if (span.run) append_varint(out, static_cast<std::uint64_t>(span.run->first_sequence));
@@ -77,8 +82,9 @@ void decode_runs(VarintReader& in, std::vector<NewSpan>& spans, bool& valid) {
   }
   for (NewSpan& span : spans) {
     if (!span.run) continue;
-    span.run->epoch = ProducerEpoch(
-        static_cast<std::int16_t>(in.next_at_most(std::numeric_limits<std::int16_t>::max())));
+    const std::uint64_t packed = in.next_at_most(std::numeric_limits<std::uint16_t>::max());
+    span.run->epoch = ProducerEpoch(static_cast<std::int16_t>(packed & ~kResumesBit));
+    span.run->resumes = (packed & kResumesBit) != 0;
   }
   for (NewSpan& span : spans) {
     if (!span.run) continue;

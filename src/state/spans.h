@@ -3,7 +3,7 @@
 // A flush of thousands of partitions is one command, so its size is what a commit costs: each
 // property is a column of varints and deltas, at most 12 bytes for a plain span and 24 for one with
 // a producer run (spans_test asserts it). docs/adr/0004-span-encoding.md weighs the choice,
-// docs/formats/commands.md is the page.
+// docs/formats/commands.md describes the layout.
 //
 // The regions lie back to back in the order of the list, so only their lengths are written. They
 // have no checksum here: batches have their own, and so have segment footers and inline sections.
@@ -14,9 +14,9 @@
 #include <span>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/bytes.h"
 #include "base/ids.h"
-#include "state/catalog.h"
 
 namespace weir::state {
 
@@ -26,13 +26,16 @@ struct ProducerRun {
   ProducerId producer;
   ProducerEpoch epoch;
   std::int32_t first_sequence = 0;
+  /// Set, from level 2, if the broker has waited in vain for an earlier batch
+  /// (producers/admission.h).
+  bool resumes = false;
 
   friend bool operator==(const ProducerRun&, const ProducerRun&) = default;
 };
 
 struct NewSpan {
-  PartitionRef at;
-  /// Whole batches: at least 1 byte, 1 record and 1 batch; no more batches than records.
+  api::PartitionRef at;
+  /// A span has at least one byte, record and whole batch, and no more batches than records.
   std::uint32_t bytes = 0;
   std::int32_t records = 0;
   std::int32_t batches = 0;
@@ -42,9 +45,10 @@ struct NewSpan {
   friend bool operator==(const NewSpan&, const NewSpan&) = default;
 };
 
-/// Requires at most kSpansPerCommandMax valid spans.
+/// Encodes spans as columns. They must be valid, and at most kSpansPerCommandMax.
 SharedBytes encode_spans(std::span<const NewSpan> spans);
-/// False if `columns` is not what `encode_spans` makes of valid spans; `spans` is then unspecified.
+/// Decodes the columns. Returns false, leaving `spans` unspecified, if `encode_spans` cannot have
+/// written them.
 bool decode_spans(Bytes columns, std::vector<NewSpan>& spans);
 
 }  // namespace weir::state

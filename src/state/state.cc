@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "state/fold.h"
+#include "state/producers/admission.h"
 #include "state/tables.h"
 
 namespace weir::state {
@@ -16,15 +18,21 @@ SpanInfo info_of(const Tables& tables, const Span& span) {
   info.bytes = span.bytes;
   info.max_timestamp_ms = span.max_timestamp_ms;
   info.epoch = span.epoch;
+  info.written_ms = span.written_ms;
   return info;
 }
 
-const Partition* find_partition(const Tables& tables, const PartitionRef& at) {
+SegmentInfo info_of(const Tables& tables, const Segment& segment) {
+  return {segment.id().sequence(), tables.objects.describe(segment.id()), segment.live_bytes(),
+          segment.holds_ended() || segment.ended_at_level_1};
+}
+
+const Partition* find_partition(const Tables& tables, const api::PartitionRef& at) {
   Slot slot = tables.topics.partition_slot(at);
   return slot == kNoSlot ? nullptr : &tables.partitions[slot];
 }
 
-/// What the partition remembers of each producer, in no order.
+/// Visits what the partition remembers of each producer, in no particular order.
 template <class Visit>
 void visit_sequences(const Tables& tables, const Partition& partition, Visit&& visit) {
   for (Slot slot = partition.first_producer; slot != kNoSlot;) {
@@ -39,7 +47,7 @@ Offset end_of(const RunMemory& runs) {
   return Offset(last.base_offset + last.records);
 }
 
-/// Of the span that holds the record before `end`; -1 if it is gone.
+/// Returns the max timestamp of the span that holds the record before `end`, or -1 if it is gone.
 std::int64_t timestamp_before(const Partition& partition, Offset end) {
   const Offset last(end.value - 1);
   std::int64_t found = -1;
@@ -57,6 +65,8 @@ State::~State() = default;
 State::State(State&&) noexcept = default;
 State& State::operator=(State&&) noexcept = default;
 
+Folded State::apply(const EntryView& entry) { return fold_entry(*tables_, entry); }
+
 std::optional<Position> State::position() const { return tables_->meta->position; }
 Nonce State::nonce() const { return tables_->meta->nonce; }
 FeatureLevel State::level() const { return tables_->meta->level; }
@@ -65,20 +75,20 @@ std::optional<Hash128> State::digest_at(Position at) const { return tables_->dig
 
 const std::string& State::cluster_id() const { return tables_->meta->cluster_id; }
 
-const TopicInfo* State::topic(std::string_view name) const {
+const api::TopicInfo* State::topic(std::string_view name) const {
   const Topic* topic = tables_->topics.find(name);
   return topic == nullptr ? nullptr : &topic->info();
 }
 
-const TopicInfo* State::topic(TopicId id) const {
+const api::TopicInfo* State::topic(TopicId id) const {
   const Topic* topic = tables_->topics.find(id);
   return topic == nullptr ? nullptr : &topic->info();
 }
 
-std::optional<PartitionInfo> State::partition(PartitionRef at) const {
+std::optional<api::PartitionInfo> State::partition(api::PartitionRef at) const {
   const Partition* partition = find_partition(*tables_, at);
   if (partition == nullptr) return std::nullopt;
-  PartitionInfo info;
+  api::PartitionInfo info;
   info.start = partition->start();
   info.end = partition->end();
   info.last_stable = partition->end();
@@ -91,15 +101,15 @@ std::optional<PartitionInfo> State::partition(PartitionRef at) const {
 std::size_t State::topic_count() const { return tables_->topics.count(); }
 
 void State::visit_topics(std::string_view from,
-                         const std::function<bool(const TopicInfo&)>& visit) const {
+                         const std::function<bool(const api::TopicInfo&)>& visit) const {
   tables_->topics.visit(from, visit);
 }
 
-const std::vector<BrokerInfo>& State::brokers() const { return tables_->brokers.list(); }
+const std::vector<api::BrokerInfo>& State::brokers() const { return tables_->brokers.list(); }
 LeaderEpoch State::placement_epoch() const { return tables_->meta->placement_epoch; }
 
-const ConfigMap& State::broker_configs(NodeId node) const {
-  static const ConfigMap kNone;
+const api::ConfigMap& State::broker_configs(NodeId node) const {
+  static const api::ConfigMap kNone;
   const BrokerConfigs* configs = tables_->brokers.configs(node);
   return configs == nullptr ? kNone : configs->configs();
 }
@@ -109,28 +119,29 @@ std::int32_t State::broker_config_version(NodeId node) const {
   return configs == nullptr ? 0 : configs->version();
 }
 
-const ConfigMap& State::resource_configs(ResourceType type, std::string_view name) const {
-  static const ConfigMap kNone;
+const api::ConfigMap& State::resource_configs(api::ConfigResource type,
+                                              std::string_view name) const {
+  static const api::ConfigMap kNone;
   const ResourceConfigs* configs = tables_->resources.find({type, std::string(name)});
   return configs == nullptr ? kNone : configs->configs();
 }
 
-std::int32_t State::resource_config_version(ResourceType type, std::string_view name) const {
+std::int32_t State::resource_config_version(api::ConfigResource type, std::string_view name) const {
   const ResourceConfigs* configs = tables_->resources.find({type, std::string(name)});
   return configs == nullptr ? 0 : configs->version();
 }
 
 std::int32_t State::resources_version() const { return tables_->resources.last_version(); }
 
-void State::visit_resources(
-    ResourceType type,
-    const std::function<void(const std::string& name, const ConfigMap& configs)>& visit) const {
+void State::visit_resources(api::ConfigResource type,
+                            const std::function<void(const std::string& name,
+                                                     const api::ConfigMap& configs)>& visit) const {
   const auto& all = tables_->resources.all();
   for (auto at = all.lower_bound({type, ""}); at != all.end() && at->first.type == type; ++at)
     visit(at->first.name, at->second.configs());
 }
 
-void State::visit_spans(PartitionRef at, Offset from,
+void State::visit_spans(api::PartitionRef at, Offset from,
                         const std::function<bool(const SpanInfo&)>& visit) const {
   const Partition* partition = find_partition(*tables_, at);
   if (partition == nullptr) return;
@@ -138,7 +149,7 @@ void State::visit_spans(PartitionRef at, Offset from,
                                 [&](const Span& span) { return visit(info_of(*tables_, span)); });
 }
 
-std::optional<SpanInfo> State::first_span_with_timestamp(PartitionRef at,
+std::optional<SpanInfo> State::first_span_with_timestamp(api::PartitionRef at,
                                                          std::int64_t timestamp_ms) const {
   const Partition* partition = find_partition(*tables_, at);
   if (partition == nullptr) return std::nullopt;
@@ -150,7 +161,7 @@ std::optional<SpanInfo> State::first_span_with_timestamp(PartitionRef at,
   return found;
 }
 
-std::optional<SpanInfo> State::span_with_max_timestamp(PartitionRef at) const {
+std::optional<SpanInfo> State::span_with_max_timestamp(api::PartitionRef at) const {
   const Partition* partition = find_partition(*tables_, at);
   if (partition == nullptr || partition->spans().empty()) return std::nullopt;
   return first_span_with_timestamp(at, partition->spans().max_timestamp_ms());
@@ -166,19 +177,27 @@ std::optional<CommandCounter> State::last_counter(Incarnation incarnation) const
   return broker->last;
 }
 
-ItemOutcome State::check_run(PartitionRef at, const ProducerRun& run, std::int32_t records) const {
+ItemOutcome State::check_run(api::PartitionRef at, const ProducerRun& run,
+                             std::int32_t records) const {
   Slot slot = tables_->topics.partition_slot(at);
   if (slot == kNoSlot) {
     bool topic = tables_->topics.find(at.topic) != nullptr;
-    return {topic ? Refusal::unknown_partition : Refusal::unknown_topic, 0};
+    return {topic ? api::Refusal::unknown_partition : api::Refusal::unknown_topic, 0};
   }
-  return tables_->producers.judge(slot, run, records, tables_->partitions[slot].end());
+  return admission_of(*tables_, slot, run, records);
 }
 
-ChangedPartitions State::take_changed_partitions() { return tables_->ledger.take_changed(); }
+ChangedPartitions State::take_changed_partitions() {
+  return tables_->ledger.take_changed_partitions();
+}
 ChangedGroups State::take_changed_groups() { return tables_->ledger.take_changed_groups(); }
 const GroupTable& State::groups() const { return tables_->groups; }
 const OffsetTable& State::offsets() const { return tables_->offsets; }
+
+const GroupOffset* State::committed_offset(Slot group, const api::PartitionRef& at) const {
+  const Slot partition = tables_->topics.partition_slot(at);
+  return partition == kNoSlot ? nullptr : tables_->offsets.find(group, partition);
+}
 
 std::uint64_t State::inline_bytes_live() const { return tables_->objects.inline_bytes_live(); }
 std::optional<Position> State::oldest_inline() const { return tables_->objects.oldest_inline(); }
@@ -195,6 +214,18 @@ void State::visit_awaiting_deletion(const std::function<bool(const ObjectRef&)>&
   for (std::uint64_t sequence : tables_->objects.awaiting_deletion()) {
     if (!visit(tables_->objects.describe(ObjectId::make(sequence, true)))) return;
   }
+}
+
+std::vector<SegmentInfo> State::awaiting_deletion(std::uint64_t from_number,
+                                                  std::size_t count) const {
+  const ObjectTable& objects = tables_->objects;
+  const std::set<std::uint64_t>& all = objects.awaiting_deletion();
+  std::vector<SegmentInfo> found;
+  for (auto at = all.lower_bound(from_number); at != all.end() && found.size() < count; ++at) {
+    const Slot slot = objects.find_segment(ObjectId::make(*at, true));
+    found.push_back(info_of(*tables_, objects.segment(slot)));
+  }
+  return found;
 }
 
 std::optional<std::uint64_t> State::segment_live_bytes(Position born, Incarnation writer,
@@ -214,14 +245,26 @@ void State::visit_segments(
   }
 }
 
-std::optional<Hash128> State::spans_digest(PartitionRef at, Offset base, Offset end) const {
+std::optional<std::uint64_t> State::visit_segments(
+    std::uint64_t cursor, std::size_t slots,
+    const std::function<void(const SegmentInfo&)>& visit) const {
+  Slab<Segment>& segments = tables_->objects.segments();
+  for (; cursor < segments.end(); ++cursor, --slots) {
+    if (slots == 0) return cursor;
+    const Segment& segment = segments[narrow<Slot>(cursor)];
+    if (segment.live()) visit(info_of(*tables_, segment));
+  }
+  return std::nullopt;
+}
+
+std::optional<Hash128> State::spans_digest(api::PartitionRef at, Offset base, Offset end) const {
   const Partition* partition = find_partition(*tables_, at);
   if (partition == nullptr) return std::nullopt;
   return partition->spans().digest_of(base, end);
 }
 
 void State::visit_producers(
-    PartitionRef at,
+    api::PartitionRef at,
     const std::function<void(ProducerId, ProducerEpoch, Offset end)>& visit) const {
   const Partition* partition = find_partition(*tables_, at);
   if (partition == nullptr) return;
@@ -230,26 +273,36 @@ void State::visit_producers(
   });
 }
 
-std::vector<ProducerInfo> State::producers(PartitionRef at) const {
-  std::vector<ProducerInfo> out;
+std::vector<api::ProducerInfo> State::producers(api::PartitionRef at) const {
+  std::vector<api::ProducerInfo> out;
   const Partition* partition = find_partition(*tables_, at);
   if (partition == nullptr) return out;
   visit_sequences(*tables_, *partition, [&](const Sequences& sequences) {
     const RunMemory& runs = sequences.runs();
-    ProducerInfo& info = out.emplace_back();
+    api::ProducerInfo& info = out.emplace_back();
     info.id = sequences.producer();
     info.epoch = runs.epoch();
     info.last_sequence = runs.last_sequence();
     info.end = end_of(runs);
     info.last_timestamp_ms = timestamp_before(*partition, info.end);
   });
-  std::ranges::sort(out, {}, &ProducerInfo::id);
+  std::ranges::sort(out, {}, &api::ProducerInfo::id);
   return out;
+}
+
+void State::visit_idle_producers(
+    const std::function<bool(ProducerId, Position last)>& visit) const {
+  const ProducerTable& producers = tables_->producers;
+  for (const Producer* at = producers.longest_idle(); at != nullptr; at = producers.next_idle(*at))
+    if (!visit(at->id(), at->last_position())) return;
 }
 
 std::int64_t State::clock_ms() const { return tables_->clock->now_ms; }
 std::optional<std::int64_t> State::folded_by_ms(Position at) const {
   return tables_->clock.folded_by_ms(at);
+}
+std::optional<Position> State::position_folded_by(std::int64_t ms) const {
+  return tables_->clock.position_folded_by(ms);
 }
 std::pair<Position, std::int64_t> State::last_clock_mark() const {
   const std::vector<ClockMark>& marks = tables_->clock->marks;
@@ -277,6 +330,7 @@ StateCounts State::counts() const {
   counts.groups = tables_->groups.count();
   counts.group_members = tables_->groups.member_count();
   counts.group_offsets = tables_->offsets.count();
+  counts.segments_awaiting_deletion = tables_->objects.awaiting_deletion().size();
   return counts;
 }
 

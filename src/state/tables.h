@@ -1,4 +1,6 @@
 // Tables: everything that a State holds, put together. Private to this layer.
+//
+// Tests: fold_test.cc and snapshot/snapshot_test.cc.
 #pragma once
 
 #include <optional>
@@ -15,6 +17,7 @@
 #include "state/partitions/object_table.h"
 #include "state/partitions/partition.h"
 #include "state/producers/producer_table.h"
+#include "state/producers/resume_points.h"
 #include "state/resources/resource_table.h"
 #include "state/topics/topic_table.h"
 
@@ -34,7 +37,7 @@ class DigestRing {
   std::optional<Hash128> find(Position at) const;
 
  private:
-  /// The digest of position p at p % kDigestsKept.
+  /// The digest of position p is at index p % kDigestsKept.
   std::vector<Hash128> ring_;
   std::uint64_t begin_ = 0;
   std::uint64_t end_ = 0;
@@ -47,6 +50,7 @@ struct Tables {
   TopicTable topics{partitions};
   ObjectTable objects;
   ProducerTable producers{partitions};
+  ResumePoints resume_points;
   BrokerTable brokers;
   ResourceTable resources;
   GroupTable groups;

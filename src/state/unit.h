@@ -4,6 +4,8 @@
 // says everything about it (the digest of the state is the sum of them) and a mark that says which
 // snapshot has already seen it. Changing methods take an EditKey, which only `Ledger::edit` can
 // make, so the compiler refuses a change that would escape digest, snapshot or changed set.
+//
+// Tests: fold_test.cc and snapshot/snapshot_test.cc.
 #pragma once
 
 #include <array>
@@ -29,7 +31,7 @@ struct SnapshotMark {
   std::uint32_t seen = 0;
 };
 
-/// Seeds of the hashes: contracts, never renumbered.
+/// These numbers seed the hashes of units. Digests depend on them, so they never change.
 enum class UnitKind : std::uint64_t {
   meta = 1,
   broker = 2,
@@ -48,6 +50,7 @@ enum class UnitKind : std::uint64_t {
   consumer_member = 20,
   clock = 50,
   digest_votes = 51,
+  resume_points = 52,
 };
 
 /// Collects the properties of a unit as little-endian words and hashes them.
@@ -70,7 +73,7 @@ class HashWords {
     }
     return add(words[0]).add(words[1]);
   }
-  /// Texts by their own hash.
+  /// Adds the hash of a text in place of its bytes.
   HashWords& add(std::string_view text) { return add(hash128(weir::as_bytes(text))); }
 
   Hash128 finish(UnitKind kind) const {

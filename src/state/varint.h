@@ -2,6 +2,8 @@
 //
 // For the compact encodings of this layer (spans in memory, span columns, entry groups). Messages
 // and commands use serial::Reader and Writer.
+//
+// Tests: spans_test.cc and entry_test.cc.
 #pragma once
 
 #include <array>
@@ -58,7 +60,7 @@ class VarintReader {
     }
     return fail();
   }
-  /// As next(), refusing values above `max`.
+  /// Reads the next varint, and fails if it is above `max`.
   std::uint64_t next_at_most(std::uint64_t max) {
     std::uint64_t value = next();
     return value <= max ? value : fail();

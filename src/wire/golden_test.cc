@@ -75,7 +75,7 @@ std::string problem_with(const Golden& golden) {
   return "ours " + to_hex(ours->flatten().view()) + ", theirs " + to_hex(golden.bytes.view());
 }
 
-TEST(Golden, WhatKafkaWroteIsReadWhollyAndWrittenAlike) {
+TEST(Golden, what_kafka_wrote_is_read_wholly_and_written_alike) {
   std::ifstream file(golden_path());
   ASSERT_TRUE(file) << golden_path();
   std::size_t count = 0;
@@ -87,7 +87,7 @@ TEST(Golden, WhatKafkaWroteIsReadWhollyAndWrittenAlike) {
   EXPECT_GT(count, 700U);
 }
 
-TEST(Golden, CanariesAreNoticed) {
+TEST(Golden, canaries_are_noticed) {
   const auto metadata = [](std::string_view hex) {
     return Golden{find_recoder("MetadataRequest"), "MetadataRequest", 4, "canary", from_hex(hex)};
   };
@@ -106,7 +106,7 @@ TEST(Golden, CanariesAreNoticed) {
   EXPECT_NE(problem_with(Golden{.name = "NoSuchMessage"}), "");
 }
 
-TEST(Golden, UntouchedMessagesHaveKafkasDefaults) {
+TEST(Golden, untouched_messages_have_kafkas_defaults) {
   std::ifstream file(golden_path());
   std::size_t count = 0;
   while (const std::optional<Golden> golden = next_message(file)) {
@@ -123,7 +123,7 @@ TEST(Golden, UntouchedMessagesHaveKafkasDefaults) {
   EXPECT_GT(count, 500U);
 }
 
-TEST(Golden, EveryTruncationIsRefusedAndNothingElseHappens) {
+TEST(Golden, every_truncation_is_refused_and_nothing_else_happens) {
   std::ifstream file(golden_path());
   while (const std::optional<Golden> golden = next_message(file)) {
     SCOPED_TRACE(golden->name + " " + std::to_string(golden->version) + " " + golden->variant);
@@ -136,7 +136,7 @@ TEST(Golden, EveryTruncationIsRefusedAndNothingElseHappens) {
   }
 }
 
-TEST(Golden, EveryMessageAndVersionIsCovered) {
+TEST(Golden, every_message_and_version_is_covered) {
   std::ifstream file(golden_path());
   std::size_t defaults = 0;
   while (const std::optional<Golden> golden = next_message(file)) {
@@ -149,7 +149,7 @@ TEST(Golden, EveryMessageAndVersionIsCovered) {
   EXPECT_EQ(defaults, served);
 }
 
-TEST(Golden, TheTableSaysWhatKafkaAdvertises) {
+TEST(Golden, the_table_says_what_kafka_advertises) {
   std::ifstream file(golden_path());
   std::size_t rows = 0;
   for (std::string line; std::getline(file, line);) {

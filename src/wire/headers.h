@@ -26,19 +26,19 @@ struct RequestStart {
   bool version_served() const { return api->serves(header.request_api_version); }
 };
 
-/// Reads a request's header and leaves the reader at its body. `unsupported` for an API key that we
-/// do not know, `corrupt` for bytes that are no header; both close the connection.
+/// Reads a request's header and leaves the reader at its body. Fails with `unsupported` for an
+/// unknown API key, and with `corrupt` for a malformed header.
 Result<RequestStart> decode_request_start(serial::Reader& reader);
 
-/// Writes the header that fits `header`'s key and version; for clients. A key that is not in the
-/// table is an error of the writer.
+/// Writes the header of a client's request. An unknown API key puts the writer into its error
+/// state.
 void encode_request_header(const RequestHeader& header, serial::Writer& writer);
 
 /// Writes the header of the answer to a request of `version`.
 void encode_response_header(const ApiInfo& api, std::int16_t version, std::int32_t correlation_id,
                             serial::Writer& writer);
 
-/// Reads the header of an answer; gives its correlation id. For clients.
+/// Reads the header of an answer and returns its correlation id.
 Result<std::int32_t> decode_response_header(const ApiInfo& api, std::int16_t version,
                                             serial::Reader& reader);
 

@@ -15,7 +15,7 @@ SharedBytes encoded(const RequestHeader& header) {
   return chain->flatten();
 }
 
-TEST(Headers, ClassicRequestHeaderEndsAtTheClientId) {
+TEST(Headers, classic_request_header_ends_at_the_client_id) {
   const SharedBytes bytes = encoded(
       {.request_api_key = 3, .request_api_version = 8, .correlation_id = 5, .client_id = "me"});
   EXPECT_EQ(to_hex(bytes.view()),
@@ -25,7 +25,7 @@ TEST(Headers, ClassicRequestHeaderEndsAtTheClientId) {
             "00026d65");
 }
 
-TEST(Headers, FlexibleRequestHeaderHasTagsButAClassicClientId) {
+TEST(Headers, flexible_request_header_has_tags_but_a_classic_client_id) {
   const SharedBytes bytes = encoded(
       {.request_api_key = 3, .request_api_version = 9, .correlation_id = 5, .client_id = "me"});
   EXPECT_EQ(to_hex(bytes.view()),
@@ -43,7 +43,7 @@ TEST(Headers, FlexibleRequestHeaderHasTagsButAClassicClientId) {
   EXPECT_TRUE(reader.expect_end());
 }
 
-TEST(Headers, UnservedVersionsStillHaveAHeader) {
+TEST(Headers, unserved_versions_still_have_a_header) {
   serial::Writer writer;
   encode(RequestHeader{.request_api_key = 18, .request_api_version = 99, .correlation_id = 1},
          writer, 2);
@@ -54,7 +54,7 @@ TEST(Headers, UnservedVersionsStillHaveAHeader) {
   EXPECT_EQ(start->header.correlation_id, 1);
 }
 
-TEST(Headers, UnknownKeysAndShortInputAreErrors) {
+TEST(Headers, unknown_keys_and_short_input_are_errors) {
   serial::Reader unknown(encoded({.request_api_key = 3, .request_api_version = 1}).slice(1, 9));
   EXPECT_TRUE(decode_request_start(unknown).error().is(ErrorCode::unsupported));
   serial::Reader cut(encoded({.request_api_key = 3, .request_api_version = 1}).slice(0, 3));
@@ -63,7 +63,7 @@ TEST(Headers, UnknownKeysAndShortInputAreErrors) {
   EXPECT_TRUE(decode_request_start(half).error().is(ErrorCode::corrupt));
 }
 
-TEST(Headers, ApiVersionsIsAnsweredWithTheOldestHeader) {
+TEST(Headers, api_versions_is_answered_with_the_oldest_header) {
   serial::Writer writer;
   encode_response_header(*find_api(18), 4, 7, writer);
   EXPECT_EQ(to_hex(writer.finish()->flatten().view()), "00000007");
@@ -74,7 +74,7 @@ TEST(Headers, ApiVersionsIsAnsweredWithTheOldestHeader) {
   EXPECT_EQ(decode_response_header(*find_api(1), 17, reader).value(), 7);
 }
 
-TEST(Headers, TheTableIsSortedAndFindsOnlyWhatItHas) {
+TEST(Headers, the_table_is_sorted_and_finds_only_what_it_has) {
   for (std::size_t i = 1; i < api_table().size(); ++i) {
     EXPECT_LT(api_table()[i - 1].key, api_table()[i].key);
   }

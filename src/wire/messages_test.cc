@@ -26,7 +26,7 @@ std::string hex_of(const Message& message, std::int16_t version) {
 
 SharedBytes bytes_of(std::string_view text) { return SharedBytes::copy_of(as_bytes(text)); }
 
-TEST(Messages, ApiVersionsResponseSendsNoTagThatHoldsItsDefault) {
+TEST(Messages, api_versions_response_sends_no_tag_that_holds_its_default) {
   ApiVersionsResponse response;
   response.api_keys.push_back({.api_key = 18, .min_version = 0, .max_version = 4});
   // error, count + 1, one key with no tags, throttle time, no tags.
@@ -54,7 +54,7 @@ TEST(Messages, ApiVersionsResponseSendsNoTagThatHoldsItsDefault) {
             "0000000000000005");
 }
 
-TEST(Messages, NodeEndpointsAreNotSentBeforeTheirVersion) {
+TEST(Messages, node_endpoints_are_not_sent_before_their_version) {
   FetchResponse response;
   response.node_endpoints.push_back({.node_id = 1, .host = "h", .port = 9092});
   EXPECT_EQ(hex_of(response, 15),
@@ -75,7 +75,7 @@ TEST(Messages, NodeEndpointsAreNotSentBeforeTheirVersion) {
             "00");
 }
 
-TEST(Messages, NilTopicIdTakesItsBytes) {
+TEST(Messages, nil_topic_id_takes_its_bytes) {
   FetchRequest request;
   request.topics.emplace_back();
   const std::string hex = hex_of(request, 13);
@@ -86,7 +86,7 @@ TEST(Messages, NilTopicIdTakesItsBytes) {
       << hex;
 }
 
-TEST(Messages, WhatAVersionLacksIsAnErrorUnlessItMayBeIgnored) {
+TEST(Messages, what_a_version_lacks_is_an_error_unless_it_may_be_ignored) {
   DeleteTopicsRequest request;
   request.topics.push_back({.name = "a"});
   EXPECT_EQ(hex_of(request, 5),
@@ -102,7 +102,7 @@ TEST(Messages, WhatAVersionLacksIsAnErrorUnlessItMayBeIgnored) {
             "00");
 }
 
-TEST(Messages, NullIsRefusedInVersionsWithoutIt) {
+TEST(Messages, null_is_refused_in_versions_without_it) {
   MetadataRequest request;
   request.topics.reset();
   EXPECT_EQ(hex_of(request, 0),
@@ -110,7 +110,7 @@ TEST(Messages, NullIsRefusedInVersionsWithoutIt) {
   EXPECT_EQ(hex_of(request, 1), "ffffffff");
 }
 
-TEST(Messages, VersionsOutsideTheRangeAreErrorsOnBothSides) {
+TEST(Messages, versions_outside_the_range_are_errors_on_both_sides) {
   EXPECT_EQ(hex_of(FetchRequest(), 3), "error: FetchRequest has no version 3");
   serial::Reader reader(bytes_of("anything"));
   FetchRequest request;
@@ -118,7 +118,7 @@ TEST(Messages, VersionsOutsideTheRangeAreErrorsOnBothSides) {
   EXPECT_TRUE(reader.error().is(ErrorCode::unsupported));
 }
 
-TEST(Messages, DecodingStartsFromDefaults) {
+TEST(Messages, decoding_starts_from_defaults) {
   MetadataRequest request;
   request.allow_auto_topic_creation = false;
   request.topics.emplace().resize(3);
@@ -127,7 +127,7 @@ TEST(Messages, DecodingStartsFromDefaults) {
   EXPECT_EQ(request, MetadataRequest());
 }
 
-TEST(Messages, ProducedRecordsAreSlicesOfTheRequest) {
+TEST(Messages, produced_records_are_slices_of_the_request) {
   ProduceRequest request;
   ProduceRequest::TopicProduceData& topic = request.topic_data.emplace_back();
   topic.partition_data.push_back(
@@ -148,7 +148,7 @@ TEST(Messages, ProducedRecordsAreSlicesOfTheRequest) {
   EXPECT_LT(slice.data(), frame.view().data() + frame.size());
 }
 
-TEST(Messages, FetchedRecordsAreSentByReference) {
+TEST(Messages, fetched_records_are_sent_by_reference) {
   const SharedBytes cached = bytes_of(std::string(4096, 'c'));
   FetchResponse response;
   auto& partition = response.responses.emplace_back().partitions.emplace_back();
@@ -161,7 +161,7 @@ TEST(Messages, FetchedRecordsAreSentByReference) {
   EXPECT_EQ(chain->parts()[1].view().data(), cached.view().data());
 }
 
-TEST(Messages, ArraysOfShortElementsStayInsideTheMemoryBudget) {
+TEST(Messages, arrays_of_short_elements_stay_inside_the_memory_budget) {
   // 40 MB of topics without a name: two bytes each on the wire, thirty times that in memory.
   std::string body("\xff\xff\xff\x7f", 4);
   body = std::string("\x80\xb4\xc4\x09", 4) + std::string(40'000'000, '\0');

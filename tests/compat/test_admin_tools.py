@@ -62,8 +62,8 @@ class AdminTools(ToolCase):
         shown = dict(re.findall(r"Feature: (\S+)\s+SupportedMinVersion: \S+\s+SupportedMaxVersion: \S+\s+FinalizedVersionLevel: (\S+)",
                                 features("describe")))
         self.assertEqual(shown["metadata.version"], "4.4-IV2")
-        self.assertEqual(shown["weir.version"], "1")
-        self.assertIn("weir.version was upgraded to 1.", features("upgrade", "--feature", "weir.version=1"))
+        self.assertEqual(shown["weir.version"], "2")
+        self.assertIn("weir.version was upgraded to 2.", features("upgrade", "--feature", "weir.version=2"))
         refused = features("upgrade", "--feature", "weir.version=9", status=1)
         self.assertIn("Invalid update version 9 for feature weir.version", refused + self.complaint)
         refused = features("downgrade", "--feature", "metadata.version=20", status=1)

@@ -8,6 +8,7 @@ import os
 import subprocess
 
 from harness import installs
+from harness.raw import CODECS
 from harness.records import Record
 from harness.wait import Lines
 
@@ -84,21 +85,30 @@ class Agent:
         self._process.stdout.close()
 
 
-def java(work, heap="512m"):
+def java(work, heap="512m", version=installs.KAFKA_VERSION):
     log = work / "java.log"
     command = installs.java_command(
         "Agent", f"-Xmx{heap}", "-XX:TieredStopAtLevel=1", f"-Dorg.slf4j.simpleLogger.logFile={log}",
-        "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-Dorg.slf4j.simpleLogger.showDateTime=true")
-    return Agent("java", command, log, ["none", "gzip", "snappy", "lz4", "zstd"])
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-Dorg.slf4j.simpleLogger.showDateTime=true", version=version)
+    return Agent("java", command, log, CODECS)
 
 
-def python(work):
-    command = [installs.python(), "-u", str(installs.HERE / "agents/python_agent.py")]
-    return Agent("python", command, work / "python.log", ["none", "gzip", "snappy", "lz4", "zstd"])
+def python(work, version=None):
+    command = [installs.python(version), "-u", str(installs.HERE / "agents/python_agent.py")]
+    return Agent("python", command, work / "python.log", CODECS)
 
 
-def node(work):
+def aiokafka(work, version):
+    command = [installs.aiokafka(version), "-u", str(installs.HERE / "agents/aiokafka_agent.py")]
+    return Agent("aiokafka", command, work / "aiokafka.log", CODECS)
+
+
+def go(work, client, modules):
+    return Agent(client, [installs.go_agent(modules), client], work / "go.log", CODECS)
+
+
+def node(work, version=None):
     command = ["node", str(installs.HERE / "agents/node_agent.js")]
     # No lz4: the pure JavaScript encoder chains its blocks, which Kafka's Java client refuses to read.
     return Agent("node", command, work / "node.log", ["none", "gzip", "snappy", "zstd"],
-                 {"NODE_PATH": str(installs.node_modules()), "KAFKAJS_NO_PARTITIONER_WARNING": "1"})
+                 {"NODE_PATH": str(installs.node_modules(version)), "KAFKAJS_NO_PARTITIONER_WARNING": "1"})

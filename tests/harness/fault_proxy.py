@@ -12,6 +12,13 @@ Each request meets at most one fault, drawn from the seed:
 
 Every `storm_every` seconds all requests of `storm_seconds` are refused with slow_down, half of them. `seen` counts what
 clients sent, by method and kind of object; `met` counts the faults. Runs in a thread of its own.
+
+An outage is not left to chance. It lasts from one of these calls until the next, or until `restore`:
+
+  refuse_writes()   503 SlowDown to all but GET and HEAD; refuse_writes("internal") for 500
+  refuse_all()      the same to every request
+  hang()            no answers; what was sent meanwhile reaches the store afterwards, as with a frozen server
+  lose_route()      a 404 page that is not the store's, as from an ingress whose service has no healthy endpoint
 """
 import asyncio
 import collections
@@ -24,7 +31,7 @@ import time
 FAULTS = {"slow_down": 0.01, "internal": 0.005, "reset": 0.01, "stall": 0.005, "late": 0.005, "lost": 0.01, "expired": 0.003}
 STALL_SECONDS = 2
 CODES = {"slow_down": (503, "Slow Down", "SlowDown"), "internal": (500, "Internal Server Error", "InternalError"),
-         "expired": (400, "Bad Request", "ExpiredToken")}
+         "expired": (400, "Bad Request", "ExpiredToken"), "no_route": (404, "Not Found", None)}
 
 
 class BadMessage(Exception):
@@ -69,6 +76,7 @@ class FaultProxy:
         self.seen = collections.Counter()
         self.met = collections.Counter()
         self.quiet = True  # No faults: brokers start and end in peace.
+        self._outage = (None, None)  # The fault of every read, and that of every write.
         self._loop = asyncio.new_event_loop()
         self._began = time.monotonic()
         started = threading.Event()
@@ -79,6 +87,21 @@ class FaultProxy:
     @property
     def endpoint(self):
         return f"http://127.0.0.1:{self.port}"
+
+    def refuse_writes(self, fault="slow_down"):
+        self._outage = (None, fault)
+
+    def refuse_all(self, fault="slow_down"):
+        self._outage = (fault, fault)
+
+    def hang(self):
+        self.refuse_all("hang")
+
+    def lose_route(self):
+        self.refuse_all("no_route")
+
+    def restore(self):
+        self._outage = (None, None)
 
     def close(self):
         self._loop.call_soon_threadsafe(self._loop.stop)
@@ -116,9 +139,12 @@ class FaultProxy:
         """Serves one request; False when the connection is over."""
         method, path = head.split(b" ", 2)[:2]
         self.seen[kind_of(method.decode(), path.decode())] += 1
-        fault = self._draw()
+        of_reads, of_writes = self._outage
+        fault = (of_reads if method in (b"GET", b"HEAD") else of_writes) or self._draw()
         if fault:
             self.met[fault] += 1
+        while fault == "hang" and "hang" in self._outage:
+            await asyncio.sleep(0.05)
         if fault in CODES:
             await answer(writer, method, CODES[fault])
             return True
@@ -167,7 +193,8 @@ def kind_of(method, path):
 
 async def answer(writer, method, code):
     status, reason, name = code
-    text = b"" if method == b"HEAD" else f"<Error><Code>{name}</Code><Message>by the proxy</Message></Error>".encode()
+    page = f"<Error><Code>{name}</Code><Message>by the proxy</Message></Error>" if name else "404 page not found\n"
+    text = b"" if method == b"HEAD" else page.encode()
     writer.write(f"HTTP/1.1 {status} {reason}\r\nContent-Length: {len(text)}\r\n\r\n".encode() + text)
     await writer.drain()
 

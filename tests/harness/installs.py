@@ -95,12 +95,15 @@ def _install(directory, content, commands, environment=None):
         stamp.write_text(content)
 
 
-def java():
-    """The class path of Kafka's tools and of our own Java programs."""
+def java(version=KAFKA_VERSION):
+    """The class path of Kafka's tools and of our own Java programs; with another version, of that client alone."""
     need("java", "openjdk-17-jre-headless")
     need("javac", "openjdk-17-jdk-headless")
     directory = _maven("java", POM)
-    return f"{_compile(directory)}:{directory}/lib/*"
+    if version == KAFKA_VERSION:
+        return f"{_compile(directory)}:{directory}/lib/*"
+    other = _maven(f"java-{version}", POM.replace("kafka-tools", "kafka-clients").replace(KAFKA_VERSION, version))
+    return ":".join(map(str, [_compile(directory), other / "lib/*", *directory.glob("lib/jackson-*.jar")]))
 
 
 def kafka_server():
@@ -149,9 +152,9 @@ def _compile(directory):
     return classes
 
 
-def java_command(main, *options):
+def java_command(main, *options, version=KAFKA_VERSION):
     """The command line that runs a Java class; `options` are the JVM's."""
-    return ["java", "-XX:+UseSerialGC", "-XX:-UsePerfData", *options, "-cp", java(), main]
+    return ["java", "-XX:+UseSerialGC", "-XX:-UsePerfData", *options, "-cp", java(version), main]
 
 
 def _interpreter(name, packages):
@@ -164,9 +167,17 @@ def _interpreter(name, packages):
     return str(interpreter)
 
 
-def python():
-    """A Python interpreter that has confluent-kafka."""
-    return _interpreter("python", PYTHON_PACKAGES)
+def python(version=None):
+    """A Python interpreter that has confluent-kafka, in the usual version or in this one."""
+    package = f"confluent-kafka=={version}"
+    if version is None or package in PYTHON_PACKAGES:
+        return _interpreter("python", PYTHON_PACKAGES)
+    return _interpreter(f"python-{version}", [package])
+
+
+def aiokafka(version):
+    """A Python interpreter that has aiokafka with its codecs."""
+    return _interpreter(f"aiokafka-{version}", [f"aiokafka[snappy,lz4,zstd]=={version}"])
 
 
 def web_ui():
@@ -174,15 +185,16 @@ def web_ui():
     return _interpreter("web-ui", WEB_UI_PACKAGES)
 
 
-def node_modules():
-    """The directory of the Node packages."""
-    directory = CLIENTS / "node"
+def node_modules(version=None):
+    """The directory of the Node packages, with kafkajs in the usual version or in this one."""
+    packages = [f"kafkajs@{version}", *NODE_PACKAGES[1:]] if version else NODE_PACKAGES
+    directory = CLIENTS / ("node" if packages == NODE_PACKAGES else f"node-{version}")
     need("node", "nodejs")
     if not (directory / "installed").exists():
         need("npm", "npm")
-    _install(directory, " ".join(NODE_PACKAGES),
+    _install(directory, " ".join(packages),
              [["npm", "install", "--prefix", ".", "--no-audit", "--no-fund", "--ignore-scripts", "--loglevel=error",
-               *NODE_PACKAGES]])
+               *packages]])
     return directory / "node_modules"
 
 
@@ -219,6 +231,17 @@ def go_program(name, module):
     environment = {**os.environ, "GOBIN": str(directory), "GOFLAGS": ""}
     _install(directory, module, [["go", "install", "-ldflags=-s -w", module]], environment)
     return str(directory / name)
+
+
+def go_agent(modules):
+    """The program of agents/go, built with these releases of its clients (path@version)."""
+    need_go()
+    source = HERE / "agents/go/main.go"
+    directory = CLIENTS / "-".join(["go", *(module.split("@")[1] for module in modules)])
+    _install(directory, source.read_text(),
+             [["cp", str(source), "."], ["rm", "-f", "go.mod"], ["go", "mod", "init", "agent"], ["go", "get", *modules],
+              ["nice", "go", "build", "-mod=mod", "-buildvcs=false", "-ldflags=-s -w"]], {**os.environ, "GOFLAGS": ""})
+    return str(directory / "agent")
 
 
 def kcat():

@@ -2,7 +2,7 @@
 import socket
 import struct
 
-FETCH = 1
+PRODUCE, FETCH, OFFSET_COMMIT, OFFSET_FETCH = 0, 1, 8, 9
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 ANSWER_SECONDS_MAX = 20
 

@@ -8,6 +8,8 @@ import os
 import pathlib
 
 from harness import s3
+from harness.fault_proxy import FaultProxy
+from harness.memory_s3 import MemoryS3
 
 
 class DirectoryStore:
@@ -32,6 +34,20 @@ class S3Store:
         self.environment = server.environment
 
 
+class ProxiedStore(S3Store):
+    """A store for tests of outages: `server` holds it in memory, and `proxy` has the switches. Close it after its brokers."""
+
+    def __init__(self):
+        self.server = MemoryS3()
+        self.proxy = FaultProxy(self.server.port, seed=0)
+        super().__init__(self.server, "cluster")
+        self.url = self.url.replace(self.server.endpoint, self.proxy.endpoint)
+
+    def close(self):
+        self.proxy.close()
+        self.server.stop()
+
+
 _shared = []
 
 
@@ -45,7 +61,12 @@ def _shared_server():
 
 
 def store_of(work, name):
-    """The store `name` of the test that works in the directory `work`; the same for the same names."""
+    """The store `name` of the test that works in the directory `work`; the same for the same names.
+
+    A store that the test has made itself may stand in the place of a name.
+    """
+    if not isinstance(name, str):
+        return name
     kind = os.environ.get("WEIR_TEST_STORE") or "file"
     if kind == "file":
         return DirectoryStore(work / name)

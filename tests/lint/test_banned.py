@@ -23,6 +23,8 @@ SAMPLES = {
     "detach": ["t.detach();"],
     "volatile": ["volatile int x;"],
     "using_namespace": ["using namespace std;"],
+    "catalog": ["broker.catalog().topic(name);", "sources.catalog.topic(id);", "void f(const api::Catalog& all);",
+                "co_await broker.engine().barrier(deadline);"],
 }
 
 INNOCENT = """
@@ -50,7 +52,7 @@ class Banned(lint_case.LintCase):
         for ban in banned.BANS:
             for sample in SAMPLES[ban.name]:
                 with self.subTest(sample):
-                    self.tree({"src/engine/a.cc": sample + "\n"})
+                    self.tree({"src/broker/handlers/a.cc": sample + "\n"})
                     findings = self.found(banned)
                     self.assertEqual(len(findings), 1, findings)
                     self.assertIn(f"banned ({ban.name}); instead: {ban.instead}", findings[0])
@@ -63,6 +65,10 @@ class Banned(lint_case.LintCase):
         self.tree({"src/rt/asio/a.cc": "std::thread t; auto n = steady_clock::now();\n",
                    "src/rt/asiatic.cc": "std::thread t;\n"})
         self.assert_found(banned, "src/rt/asiatic.cc:1: 'std::thread'")
+
+    def test_a_ban_for_one_folder_leaves_the_others_alone(self):
+        self.tree({"src/broker/access/a.cc": "broker.catalog();\n", "src/broker/handlers/a.cc": "broker.catalog();\n"})
+        self.assert_found(banned, "src/broker/handlers/a.cc:1: 'catalog'")
 
     def test_an_excuse_with_a_reason_counts_for_its_own_ban_only(self):
         self.tree({"src/engine/a.cc": "// LINT(new): the constructor is private.\nnew Thing(1);\n"

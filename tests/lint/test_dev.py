@@ -84,6 +84,17 @@ class Packages(lint_case.LintCase):
         self.assertEqual(self.missing("no-such | bash\nno-such | neither\n"), ["no-such | neither"])
 
 
+class Precompiled(lint_case.LintCase):
+    def test_only_one_whose_system_header_was_upgraded_is_dropped(self):
+        for name in ("kept", "upgraded"):
+            self.tree({f"system/{name}.h": "int a();\n", f"{name}.hxx": f"#include <string>\n#include <{name}.h>\n"})
+            subprocess.run(["clang++-19", "-std=c++23", "-O2", "-isystem", self.root / "system", "-Xclang", "-fno-pch-timestamp",
+                            self.root / f"{name}.hxx", "-o", self.root / f"{name}.pch"], check=True)
+        self.tree({"system/upgraded.h": "long a();\n"})
+        subprocess.run(["bash", "-c", f". tools/dev/lib.sh; drop_stale_precompiled {self.root}"], cwd=lint_case.ROOT, check=True)
+        self.assertEqual([path.name for path in self.root.glob("*.pch")], ["kept.pch"])
+
+
 class PythonRunner(lint_case.LintCase):
     def run_tests(self, text, **environment):
         self.tree({"tests/test_a.py": text} if text else {"tests/nothing.py": ""})

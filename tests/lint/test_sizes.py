@@ -28,8 +28,12 @@ class Sizes(lint_case.LintCase):
         self.assert_found(sizes, "tools/a.py:1: function big has 71 lines")
 
     def test_a_long_readme_is_found(self):
-        self.tree({"src/README.md": "x\n" * 16, "tools/README.md": "x\n" * 15})
-        self.assert_found(sizes, "src/README.md:1: README has 16 lines")
+        self.tree({"src/x/README.md": "x\n" * 16, "tools/x/README.md": "x\n" * 15})
+        self.assert_found(sizes, "src/x/README.md:1: README has 16 lines")
+
+    def test_a_long_map_is_found(self):
+        self.tree({"src/README.md": "x\n" * 101, "tools/README.md": "x\n" * 100})
+        self.assert_found(sizes, "src/README.md:1: README has 101 lines")
 
     def test_what_is_allowed_may_stay_but_not_grow(self):
         self.tree({"src/a.cc": "int a;\n" * 450, ALLOWED: "# head\nsrc/a.cc 450\n"})

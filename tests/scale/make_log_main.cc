@@ -89,8 +89,8 @@ Result<void> Maker::write(SharedBytes entry) {
   auto step = log_->create_step(at, bytes);
   while (step && step->kind == Step::sync_first) {
     auto plan = log_->plan_sync(step->segment);
-    auto synced = log_->sync(plan);
-    log_->finish_sync(plan, synced.has_value());
+    auto synced = log_->durability().sync(plan);
+    commitlog::Durability::finish_sync(plan, synced.has_value());
     WEIR_TRY(std::move(synced));
     step = log_->create_step(at, bytes);
   }
@@ -102,7 +102,7 @@ Result<void> Maker::write(SharedBytes entry) {
   for (const state::CommandOutcome& outcome : folded.outcomes) {
     bool refused = outcome.status != state::CommandStatus::applied;
     for (const state::ItemOutcome& item : outcome.items)
-      refused = refused || item.refusal != state::Refusal::none;
+      refused = refused || item.refusal != api::Refusal::none;
     if (refused)
       return fail(ErrorCode::internal, "the fold refused entry " + std::to_string(at.value));
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "state/limits.h"
+
 namespace weir::sim {
 
 namespace {
@@ -9,21 +11,59 @@ namespace {
 constexpr Duration kTimeOut = 4s;
 
 /// The topic of a name, after a barrier.
-rt::Task<Result<std::optional<state::TopicInfo>>> find_topic(engine::ClusterEngine& engine,
-                                                             std::string name) {
+rt::Task<Result<std::optional<api::TopicInfo>>> find_topic(engine::ClusterEngine& engine,
+                                                           std::string name) {
   auto proved = co_await engine.barrier(engine.loop().now() + kTimeOut);
   if (!proved) co_return std::unexpected(proved.error());
-  const state::TopicInfo* topic = engine.catalog().topic(name);
+  const api::TopicInfo* topic = engine.catalog().topic(name);
   co_return topic ? std::optional(*topic) : std::nullopt;
 }
 
-using Found = Result<std::optional<state::TopicInfo>>;
+rt::Task<api::Outcome> raise_to_newest(engine::ClusterEngine& engine) {
+  const FeatureLevel newest(api::kFeatureLevelNewest);
+  // An earlier try may have landed unanswered.
+  if (engine.feature_level() == newest) co_return api::Outcome{};
+  co_return co_await engine.raise_feature_level(newest, engine.loop().now() + kTimeOut);
+}
+
+using Found = Result<std::optional<api::TopicInfo>>;
+
+rt::Task<void> pause(Caller& caller) {
+  co_await rt::sleep_for(caller.loop(), between(caller.random(), 20ms, 120ms));
+}
 
 }  // namespace
 
-rt::Task<void> Admin::pause() {
-  auto pause = Duration(1ms) * static_cast<std::int64_t>(20 + caller_.random().below(100));
-  co_await rt::sleep_for(caller_.loop(), pause);
+rt::Task<TopicId> create_topic(Caller& caller, api::NewTopic topic) {
+  using Outcomes = std::vector<api::CreateTopicOutcome>;
+  for (;;) {
+    std::size_t broker = caller.any_broker();
+    Request<Outcomes> request = [topic](engine::ClusterEngine& engine) {
+      return engine.create_topics({topic}, engine.loop().now() + kTimeOut);
+    };
+    auto answer = co_await caller.call<Outcomes>(broker, std::move(request), kTimeOut);
+    if (answer && answer->front().ok()) co_return answer->front().id;
+    if (answer && answer->front().refusal == api::Refusal::topic_exists) {
+      Request<Found> look = [name = topic.name](engine::ClusterEngine& engine) {
+        return find_topic(engine, name);
+      };
+      auto found = co_await caller.call<Found>(broker, std::move(look), kTimeOut);
+      if (found && *found && **found) co_return (**found)->id;
+    }
+    co_await pause(caller);
+  }
+}
+
+rt::Task<void> Admin::raise_level() {
+  for (;;) {
+    Request<api::Outcome> request = [](engine::ClusterEngine& engine) {
+      return raise_to_newest(engine);
+    };
+    auto answer =
+        co_await caller_.call<api::Outcome>(caller_.any_broker(), std::move(request), kTimeOut);
+    if (answer && answer->ok()) co_return;
+    co_await pause(caller_);
+  }
 }
 
 Checker::Retention Admin::draw_retention() {
@@ -36,9 +76,9 @@ Checker::Retention Admin::draw_retention() {
 }
 
 /// Most topics are compacted; policies change later (change_policy).
-state::ConfigMap Admin::draw_policy() {
+api::ConfigMap Admin::draw_policy() {
   rt::Random& random = caller_.random();
-  state::ConfigMap configs;
+  api::ConfigMap configs;
   if (!use_retention_) return configs;
   constexpr const char* kPolicies[] = {"delete", "compact", "compact", "compact,delete"};
   configs.emplace_back("cleanup.policy", kPolicies[random.below(4)]);
@@ -53,42 +93,21 @@ state::ConfigMap Admin::draw_policy() {
 
 rt::Task<void> Admin::create(std::string name, std::int32_t partitions) {
   Checker::Retention retention = draw_retention();
-  state::ConfigMap configs;
+  api::ConfigMap configs;
   if (retention.bytes >= 0)
     configs.emplace_back("retention.bytes", std::to_string(retention.bytes));
   if (retention.ms >= 0) configs.emplace_back("retention.ms", std::to_string(retention.ms));
   for (auto& [key, value] : draw_policy()) configs.emplace_back(key, value);
   std::sort(configs.begin(), configs.end());
-  const std::string* policy = state::find_config(configs, "cleanup.policy");
+  const std::string* policy = api::find_config(configs, "cleanup.policy");
   bool compacts = policy && policy->find("compact") != std::string::npos;
-  using Outcomes = std::vector<engine::CreateTopicOutcome>;
-  for (;;) {
-    std::size_t broker = caller_.any_broker();
-    Request<Outcomes> request = [name, partitions, configs](engine::ClusterEngine& engine) {
-      std::vector<engine::NewTopic> topics{{name, partitions, 1, configs}};
-      return engine.create_topics(std::move(topics), engine.loop().now() + kTimeOut);
-    };
-    auto answer = co_await caller_.call<Outcomes>(broker, std::move(request), kTimeOut);
-    std::optional<TopicId> id;
-    if (answer && answer->front().ok()) id = answer->front().id;
-    if (answer && answer->front().refusal == state::Refusal::topic_exists) {
-      Request<Found> look = [name](engine::ClusterEngine& engine) {
-        return find_topic(engine, name);
-      };
-      auto found = co_await caller_.call<Found>(broker, std::move(look), kTimeOut);
-      if (found && *found && **found) id = (**found)->id;
-    }
-    if (id) {
-      Checker& checker = caller_.cluster().checker();
-      if (!configs.empty()) checker.set_retention(*id, retention);
-      if (compacts) checker.compaction_asked(*id, kDeleteRetentionMs);
-      caller_.cluster().checker().topic_created(*id);
-      topics_.all.push_back({std::move(name), *id, partitions, true});
-      ++changes_;
-      co_return;
-    }
-    co_await pause();
-  }
+  const TopicId id = co_await create_topic(caller_, {name, partitions, 1, configs});
+  Checker& checker = caller_.cluster().checker();
+  if (!configs.empty()) checker.set_retention(id, retention);
+  if (compacts) checker.compaction_asked(id, kDeleteRetentionMs);
+  checker.topic_created(id);
+  topics_.all.push_back({std::move(name), id, partitions, true});
+  ++changes_;
 }
 
 KnownTopic* Admin::any_live() {
@@ -107,25 +126,24 @@ rt::Task<void> Admin::remove_topic() {
   chosen->live = false;
   caller_.cluster().checker().topic_deletion_asked(id);
   ++changes_;
-  using Outcomes = std::vector<engine::Outcome>;
+  using Outcomes = std::vector<api::Outcome>;
   for (;;) {
     Request<Outcomes> request = [id](engine::ClusterEngine& engine) {
       return engine.delete_topics({id}, engine.loop().now() + kTimeOut);
     };
     auto answer =
         co_await caller_.call<Outcomes>(caller_.any_broker(), std::move(request), kTimeOut);
-    if (answer &&
-        (answer->front().ok() || answer->front().refusal == state::Refusal::unknown_topic))
+    if (answer && (answer->front().ok() || answer->front().refusal == api::Refusal::unknown_topic))
       co_return;
-    co_await pause();
+    co_await pause(caller_);
   }
 }
 
 rt::Task<void> Admin::grow_topic() {
   KnownTopic* chosen = any_live();
   if (!chosen || chosen->partitions >= 6) co_return;
-  engine::GrowTopic grow{chosen->id, chosen->partitions + 1};
-  using Outcomes = std::vector<engine::Outcome>;
+  api::GrowTopic grow{chosen->id, chosen->partitions + 1};
+  using Outcomes = std::vector<api::Outcome>;
   for (;;) {
     Request<Outcomes> request = [grow](engine::ClusterEngine& engine) {
       return engine.create_partitions({grow}, engine.loop().now() + kTimeOut);
@@ -134,10 +152,10 @@ rt::Task<void> Admin::grow_topic() {
         co_await caller_.call<Outcomes>(caller_.any_broker(), std::move(request), kTimeOut);
     // The second try of one that had succeeded is told that there are as many already.
     bool done = answer && (answer->front().ok() ||
-                           answer->front().refusal == state::Refusal::invalid_partitions);
+                           answer->front().refusal == api::Refusal::invalid_partitions);
     if (done) break;
-    if (answer && answer->front().refusal != state::Refusal::none) co_return;
-    co_await pause();
+    if (answer && answer->front().refusal != api::Refusal::none) co_return;
+    co_await pause(caller_);
   }
   ++changes_;
   for (KnownTopic& topic : topics_.all)
@@ -149,12 +167,12 @@ rt::Task<void> Admin::change_policy() {
   KnownTopic* chosen = any_live();
   if (!use_retention_ || !chosen) co_return;
   constexpr const char* kPolicies[] = {"delete", "compact", "compact,delete"};
-  engine::AlterConfig change;
+  api::AlterConfig change;
   change.name = chosen->name;
   change.changes.emplace_back("cleanup.policy", kPolicies[caller_.random().below(3)]);
   caller_.cluster().checker().compaction_asked(chosen->id, kDeleteRetentionMs);
   ++changes_;
-  using Outcomes = std::vector<engine::Outcome>;
+  using Outcomes = std::vector<api::Outcome>;
   for (;;) {
     Request<Outcomes> request = [change](engine::ClusterEngine& engine) {
       return engine.alter_configs({change}, engine.loop().now() + kTimeOut);
@@ -162,7 +180,7 @@ rt::Task<void> Admin::change_policy() {
     auto answer =
         co_await caller_.call<Outcomes>(caller_.any_broker(), std::move(request), kTimeOut);
     if (answer && answer->front().ok()) co_return;
-    co_await pause();
+    co_await pause(caller_);
   }
 }
 
@@ -175,20 +193,25 @@ rt::Task<void> Admin::remove_records() {
   Offset before(static_cast<std::int64_t>(caller_.random().below(end / 2 + 1)));
   checker.deletion_asked(at, before);
   ++changes_;
-  using Outcomes = std::vector<engine::DeleteRecordsOutcome>;
+  using Outcomes = std::vector<api::DeleteRecordsOutcome>;
   Request<Outcomes> request = [at, before](engine::ClusterEngine& engine) {
     return engine.delete_records({{at, before}}, engine.loop().now() + kTimeOut);
   };
-  // Once: whether it happened does not matter to anybody.
+  // It is tried only once, since nobody depends on whether it happened.
   auto answer = co_await caller_.call<Outcomes>(caller_.any_broker(), std::move(request), kTimeOut);
-  if (answer && answer->front().refusal == state::Refusal::offset_out_of_range &&
+  if (answer && answer->front().refusal == api::Refusal::offset_out_of_range &&
       topics_.is_live(at.topic))
     checker.report(Violation::stale_refusal, "DeleteRecords before a committed offset is refused");
 }
 
 rt::Task<void> Admin::run() {
   rt::Random& random = caller_.random();
+  bool raises = caller_.cluster().options().raises_level;
   while (!finishing_) {
+    if (raises && random.below(8) == 0) {
+      co_await raise_level();
+      raises = false;
+    }
     if (use_retention_ && random.below(3) == 0) co_await change_policy();
     switch (random.below(5)) {
       case 0:
@@ -202,7 +225,9 @@ rt::Task<void> Admin::run() {
     auto wait = Duration(1ms) * static_cast<std::int64_t>(500 + random.below(4'000));
     for (Duration d = 0ms; d < wait && !finishing_; d += 100ms)
       co_await rt::sleep_for(caller_.loop(), 100ms);
+    co_await caller_.rest();
   }
+  if (raises) co_await raise_level();
   done_ = true;
 }
 

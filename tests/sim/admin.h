@@ -1,4 +1,5 @@
-// Admin: the simulated client that creates, grows and deletes topics, and deletes records.
+// Admin: the simulated client that creates, grows and deletes topics, deletes records, and raises
+// the feature level.
 #pragma once
 
 #include <string>
@@ -8,15 +9,18 @@
 
 namespace weir::sim {
 
+/// Creates a topic, retrying until it succeeds, and tells nobody of it.
+rt::Task<TopicId> create_topic(Caller& caller, api::NewTopic topic);
+
 class Admin {
  public:
   Admin(Caller& caller, Topics& topics) : caller_(caller), topics_(topics) {}
-  /// Some of the topics made from now on keep little.
+  /// Gives some of the topics made from now on a short retention.
   void use_retention() { use_retention_ = true; }
 
-  /// Creates a topic, whatever it takes.
+  /// Creates a topic, retrying until it succeeds.
   rt::Task<void> create(std::string name, std::int32_t partitions);
-  /// Some change every few seconds, until `finish`.
+  /// Makes some change every few seconds, until `finish`.
   rt::Task<void> run();
   void finish() { finishing_ = true; }
   bool done() const { return done_; }
@@ -28,13 +32,13 @@ class Admin {
 
  private:
   Checker::Retention draw_retention();
-  state::ConfigMap draw_policy();
+  api::ConfigMap draw_policy();
   rt::Task<void> change_policy();
   rt::Task<void> remove_topic();
   rt::Task<void> grow_topic();
   rt::Task<void> remove_records();
   KnownTopic* any_live();
-  rt::Task<void> pause();
+  rt::Task<void> raise_level();
 
   Caller& caller_;
   Topics& topics_;

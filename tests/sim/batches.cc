@@ -4,7 +4,9 @@
 
 #include "base/endian.h"
 #include "base/narrow.h"
+#include "codec/crc32c.h"
 #include "record/builder.h"
+#include "record/format.h"
 #include "record/reader.h"
 #include "record/validate.h"
 
@@ -29,7 +31,7 @@ std::string value_of(std::uint32_t stream, std::uint32_t number, std::size_t fil
 
 namespace {
 
-/// Who it says it is: at the front of its value, or where it has none in its only header.
+/// A record names itself at the front of its value or, if it has none, in its only header.
 Seen named(Offset offset, Bytes name, std::uint64_t hash) {
   Seen seen;
   seen.offset = offset;
@@ -76,6 +78,14 @@ NewRecordText make_record(StreamId stream, std::uint32_t number, std::uint32_t v
   return made;
 }
 
+SharedBytes changed_copy(Bytes batch, const std::function<void(MutableBytes)>& change) {
+  Buffer copy = Buffer::copy_of(batch);
+  change(copy.data());
+  Bytes checked = Bytes(copy.data()).subspan(record::at::attributes);
+  store_be<std::uint32_t>(copy.data(), record::at::crc, codec::crc32c(checked));
+  return copy;
+}
+
 MadeBatch make_batch(const NewBatch& batch, rt::Random& random) {
   record::BatchOptions options;
   options.codec = batch.codec;
@@ -106,6 +116,10 @@ MadeBatch make_batch(const NewBatch& batch, rt::Random& random) {
   auto finished = std::move(builder).finish();
   ENSURE(finished.has_value());
   made.bytes = std::move(*finished);
+  if (!batch.sets_max_timestamp)
+    made.bytes = changed_copy(made.bytes.view(), [](MutableBytes bytes) {
+      store_be<std::int64_t>(bytes, record::at::max_timestamp, -1);
+    });
   record::BatchRules rules;
   rules.timestamps.now = batch.timestamp;
   auto facts = record::validate_batch(made.bytes.view(), rules);
@@ -114,7 +128,7 @@ MadeBatch make_batch(const NewBatch& batch, rt::Random& random) {
   return made;
 }
 
-engine::ProduceItem item_of(PartitionRef at, const MadeBatch& batch) {
+api::ProduceItem item_of(PartitionRef at, const MadeBatch& batch) {
   return {at, SharedBytes::copy_of(batch.bytes.view()), batch.info};
 }
 
@@ -149,6 +163,17 @@ bool read_batches(const BytesChain& records, std::vector<Seen>& out, Offset& nex
       out.push_back(seen_of(**record));
     }
   }
+}
+
+std::vector<SeenBatch> batches_of(const BytesChain& records) {
+  const SharedBytes all = records.flatten();
+  record::BatchIterator batches(all.view());
+  std::vector<SeenBatch> seen;
+  for (auto next = batches.next(); next && *next; next = batches.next()) {
+    const record::BatchView& batch = **next;
+    seen.push_back({batch.base_offset(), batch.base_timestamp().value, hash64(batch.bytes())});
+  }
+  return seen;
 }
 
 }  // namespace weir::sim

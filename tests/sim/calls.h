@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
 #include "api/engine.h"
+#include "base/result.h"
 #include "rt/event.h"
 #include "rt/sim/node.h"
 #include "rt/task.h"
@@ -25,12 +25,12 @@ namespace weir::sim {
 /// while the answer travels.
 template <class T>
 void leave_broker(T&) {}
-inline void leave_broker(std::vector<engine::FetchedPartition>& answer) {
-  for (engine::FetchedPartition& partition : answer)
+inline void leave_broker(std::vector<api::FetchedPartition>& answer) {
+  for (api::FetchedPartition& partition : answer)
     partition.records = SharedBytes::copy_of(partition.records.flatten().view());
 }
 
-/// Called on the broker's loop. Not a coroutine itself.
+/// A request is called on the broker's loop, and is not a coroutine itself.
 template <class T>
 using Request = std::move_only_function<rt::Task<T>(engine::ClusterEngine&)>;
 
@@ -43,6 +43,11 @@ class Caller {
   rt::Loop& loop() { return node_.loop(); }
   rt::Random& random() { return node_.random(); }
   std::size_t any_broker() { return random().below(cluster_.size()); }
+  /// Pauses between two requests of a client that could ask without end.
+  rt::Task<void> rest() {
+    const Duration rest_max = cluster_.options().rest_max;
+    if (rest_max > 0s) co_await rt::sleep_for(loop(), between(random(), 0s, rest_max));
+  }
 
   /// Errors: unavailable (nobody listens), closed (the broker died), timed_out.
   template <class T>

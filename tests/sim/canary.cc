@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "base/endian.h"
-#include "codec/crc32c.h"
 #include "compaction/edit.h"
 #include "record/batch_view.h"
 #include "record/format.h"
 #include "record/reader.h"
+#include "tests/sim/batches.h"
 #include "tests/sim/group_canaries.h"
 #include "tests/sim/remote.h"
 #include "tests/sim/run.h"
@@ -228,21 +228,7 @@ rt::Task<Result<SharedBytes>> CanaryStore::get_range(std::string name, std::uint
   co_return damaged;
 }
 
-namespace {
-
-/// A copy of one batch, changed and with its checksum made right again.
-template <class Change>
-SharedBytes changed_copy(Bytes batch, Change change) {
-  Buffer copy = Buffer::copy_of(batch);
-  change(copy.data());
-  Bytes checked = Bytes(copy.data()).subspan(record::at::attributes);
-  store_be<std::uint32_t>(copy.data(), record::at::crc, codec::crc32c(checked));
-  return copy;
-}
-
-}  // namespace
-
-void CanaryAnswers::spoil_request(engine::ProduceItem& item) {
+void CanaryAnswers::spoil_request(api::ProduceItem& item) {
   if (canary_ != Canary::no_idempotence || !item.info.idempotent()) return;
   item.batch = changed_copy(item.batch.view(), [](MutableBytes batch) {
     store_be<std::int64_t>(batch, record::at::producer_id, -1);
@@ -254,14 +240,14 @@ void CanaryAnswers::spoil_request(engine::ProduceItem& item) {
   item.info.base_sequence = -1;
 }
 
-bool CanaryAnswers::swallow(const engine::ProduceItem& item, Offset end,
-                            engine::ProduceOutcome& outcome) {
+bool CanaryAnswers::swallow(const api::ProduceItem& item, Offset end,
+                            api::ProduceOutcome& outcome) {
   if (canary_ != Canary::ack_without_commit || item.info.idempotent() || !now(20)) return false;
   outcome.base_offset = end;
   return true;
 }
 
-void CanaryAnswers::spoil(engine::ProduceOutcome& outcome) {
+void CanaryAnswers::spoil(api::ProduceOutcome& outcome) {
   if (canary_ != Canary::ack_on_time_out || !outcome.failure) return;
   outcome.failure.reset();
   outcome.base_offset = Offset(-1);
@@ -277,14 +263,16 @@ SharedBytes without_last_record(const record::BatchView& batch) {
     kept.push_back(**record);
   if (kept.size() < 2) return SharedBytes::copy_of(batch.bytes());
   kept.pop_back();
-  auto shorter = compaction::keep_records(batch, kept);
+  compaction::KeptRecords rest;
+  for (const record::RecordView& record : kept) rest.add(record);
+  auto shorter = compaction::keep_records(batch, rest);
   ENSURE(shorter.has_value());
   return std::move(*shorter);
 }
 
 }  // namespace
 
-void CanaryAnswers::spoil_final(PartitionRef at, Offset asked, engine::FetchedPartition& answer) {
+void CanaryAnswers::spoil_final(PartitionRef at, Offset asked, api::FetchedPartition& answer) {
   if (canary_ != Canary::value_resurrected || answer.records.empty()) return;
   SharedBytes all = SharedBytes::copy_of(answer.records.flatten().view());
   auto first = record::BatchIterator(all.view()).next();
@@ -298,14 +286,14 @@ void CanaryAnswers::spoil_final(PartitionRef at, Offset asked, engine::FetchedPa
   answer.records.append(all);
 }
 
-void CanaryAnswers::remember(PartitionRef at, const engine::FetchedPartition& answer) {
+void CanaryAnswers::remember(PartitionRef at, const api::FetchedPartition& answer) {
   if (canary_ != Canary::value_resurrected || answer.records.empty()) return;
   SharedBytes all = answer.records.flatten();
   auto first = record::BatchIterator(all.view()).next();
   if (first && *first) remembered_.try_emplace(at, SharedBytes::copy_of((*first)->bytes()));
 }
 
-void CanaryAnswers::spoil(engine::FetchedPartition& answer) {
+void CanaryAnswers::spoil(api::FetchedPartition& answer) {
   bool fits = canary_ == Canary::shifted_offsets || canary_ == Canary::changed_record ||
               canary_ == Canary::skipped_batch || canary_ == Canary::value_dropped;
   if (!fits || answer.records.empty() || !now(20)) return;

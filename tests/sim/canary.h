@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "commitlog/memory_log.h"
 #include "api/engine.h"
+#include "commitlog/memory_log.h"
 #include "objstore/memory_store.h"
 #include "rt/random.h"
 #include "state/state.h"
@@ -57,7 +57,7 @@ struct CanaryInfo {
   std::string_view what;
   /// At least one of these must be found.
   std::vector<Violation> caught_as;
-  /// Where only one workload can catch it.
+  /// Set if only one workload can catch the canary.
   std::optional<Workload> workload = std::nullopt;
 };
 const std::vector<CanaryInfo>& all_canaries();
@@ -67,7 +67,7 @@ inline bool is_of_compaction(Canary canary) {
   return canary == Canary::value_dropped || canary == Canary::value_resurrected ||
          canary == Canary::clean_unread || canary == Canary::tombstone_dropped;
 }
-/// Only the workload `maintenance` can meet them.
+/// Whether only the workload `maintenance` can trigger the canary.
 inline bool needs_maintenance(Canary canary) {
   return canary == Canary::early_truncation || canary == Canary::careless_collector ||
          canary == Canary::merge_unguarded || is_of_compaction(canary);
@@ -83,7 +83,6 @@ class CanaryLog final : public commitlog::CommitLog {
   rt::Task<Result<Position>> read_floor() override { co_return Position(0); }
   rt::Task<Result<void>> raise_floor(Position) override { co_return Result<void>(); }
   rt::Task<Result<void>> remove(Position, Position) override { co_return Result<void>(); }
-  std::size_t item_bytes_max() const override { return commitlog::kEntryBytesMax; }
   bool guards_floor() const override { return true; }
   std::string describe() const override { return "canary://"; }
 
@@ -142,15 +141,15 @@ class CanaryAnswers {
  public:
   CanaryAnswers(Canary canary, rt::Random& random) : canary_(canary), random_(random) {}
   Canary canary() const { return canary_; }
-  void spoil_request(engine::ProduceItem& item);
-  /// True: the request never reaches the engine, and is answered with `outcome`.
-  bool swallow(const engine::ProduceItem& item, Offset end, engine::ProduceOutcome& outcome);
-  void spoil(engine::ProduceOutcome& outcome);
-  void spoil(engine::FetchedPartition& answer);
-  /// Of a reading from start to end, with everything at rest.
-  void spoil_final(PartitionRef at, Offset asked, engine::FetchedPartition& answer);
-  /// What was answered before, while it was right.
-  void remember(PartitionRef at, const engine::FetchedPartition& answer);
+  void spoil_request(api::ProduceItem& item);
+  /// Returns true if the request never reaches the engine, and is answered with `outcome`.
+  bool swallow(const api::ProduceItem& item, Offset end, api::ProduceOutcome& outcome);
+  void spoil(api::ProduceOutcome& outcome);
+  void spoil(api::FetchedPartition& answer);
+  /// Spoils an answer of the final reading, which goes from start to end with everything at rest.
+  void spoil_final(PartitionRef at, Offset asked, api::FetchedPartition& answer);
+  /// Remembers a correct answer, to show it again later.
+  void remember(PartitionRef at, const api::FetchedPartition& answer);
 
  private:
   bool now(std::uint64_t one_in) { return random_.below(one_in) == 0; }

@@ -8,43 +8,9 @@
 namespace weir::sim {
 
 namespace {
-/// A clock that runs wrong gets so much further ahead from one look at it to the next, at most.
-constexpr std::int64_t kLookMs = 1'000;
+/// The most that a drifting clock gains between two readings.
+constexpr std::int64_t kClockGainMs = 1'000;
 }  // namespace
-
-std::string_view to_string(Violation kind) {
-  switch (kind) {
-    case Violation::lost: return "lost";
-    case Violation::duplicate: return "duplicate";
-    case Violation::reordered: return "reordered";
-    case Violation::altered: return "altered";
-    case Violation::two_values: return "two_values";
-    case Violation::hole: return "hole";
-    case Violation::skipping_poll: return "skipping_poll";
-    case Violation::withdrawn: return "withdrawn";
-    case Violation::stale_refusal: return "stale_refusal";
-    case Violation::stale_end: return "stale_end";
-    case Violation::wrong_refusal: return "wrong_refusal";
-    case Violation::corrupt: return "corrupt";
-    case Violation::digest: return "digest";
-    case Violation::halted: return "halted";
-    case Violation::missing: return "missing";
-    case Violation::leaked: return "leaked";
-    case Violation::kept: return "kept";
-    case Violation::stuck: return "stuck";
-    case Violation::resurrected: return "resurrected";
-    case Violation::tombstone_gone: return "tombstone gone";
-    case Violation::uncompacted: return "uncompacted";
-    case Violation::two_owners: return "two owners";
-    case Violation::offset_back: return "offset back";
-    case Violation::skipped_work: return "skipped work";
-    case Violation::fenced_commit: return "fenced commit";
-    case Violation::committed_twice: return "committed twice";
-    case Violation::expired_alive: return "expired alive";
-    case Violation::torn_output: return "torn output";
-  }
-  return "?";
-}
 
 void Checker::report(Violation kind, std::string text) {
   auto same = std::count_if(findings_.begin(), findings_.end(),
@@ -62,8 +28,8 @@ std::string Checker::name_of(Cell cell) const {
              : "record " + std::to_string(cell.stream) + "/" + std::to_string(cell.number);
 }
 
-StreamId Checker::add_stream(PartitionRef at, bool idempotent) {
-  streams_.push_back({at, idempotent, {}});
+StreamId Checker::add_stream(PartitionRef at, Retries retries) {
+  streams_.push_back({at, retries, {}});
   logs_.try_emplace(at);
   return static_cast<StreamId>(streams_.size() - 1);
 }
@@ -162,6 +128,14 @@ void Checker::polled(const Poll& poll) {
   if (!dense) take_poll(log, poll);
 }
 
+void Checker::batch_seen(PartitionRef at, const SeenBatch& batch, std::string_view who) {
+  if (may_be_compacted(at)) return;
+  if (logs_[at].batch_hashes.try_emplace(batch.base, batch.hash).first->second != batch.hash)
+    report(Violation::two_values, std::string(who) + ": the batch at offset " +
+                                      std::to_string(batch.base.value) + " of " + name_of(at) +
+                                      " has other bytes than before");
+}
+
 /// What a reader of a compacted partition did not find.
 void Checker::take_poll(Log& log, const Poll& poll) {
   Offset from = poll.asked;
@@ -203,7 +177,7 @@ void Checker::start_seen(PartitionRef at, Offset start, std::uint64_t bytes_left
     Cell cell = log.cells[i];
     if (cell.stream == kNobody) continue;
     std::int64_t age = now_ms - streams_[cell.stream].records[cell.number].keyed.timestamp_ms;
-    if (age + clock_most_ms_ + kLookMs >= retention.ms) continue;
+    if (age + clock_most_ms_ + kClockGainMs >= retention.ms) continue;
     if (compacted_.contains(at.topic))
       log.compacted.cut(Offset(static_cast<std::int64_t>(i)), records_sent_, now_ms);
     else
@@ -214,7 +188,7 @@ void Checker::start_seen(PartitionRef at, Offset start, std::uint64_t bytes_left
 }
 
 void Checker::refused_range(PartitionRef at, Offset asked, Known before, std::string_view who) {
-  if (look_) look_();
+  if (refresh_starts_) refresh_starts_();
   // What was asked to be deleted meanwhile may be gone by now.
   if (asked < known(at).start_max || asked > before.end_min || !topic_exists(at.topic)) return;
   report(Violation::stale_refusal, std::string(who) + ": offset " + std::to_string(asked.value) +
@@ -254,7 +228,7 @@ void Checker::digest(std::string_view broker, Position at, Hash128 digest) {
 }
 
 void Checker::ended(PartitionRef at, Offset start, Offset end, Offset compacted_to) {
-  if (look_) look_();
+  if (refresh_starts_) refresh_starts_();
   Log& log = log_of(at);
   if (log.compacted.drops())
     log.compacted.end_final(
@@ -296,7 +270,11 @@ void Checker::finish_order(PartitionRef at, const Log& log) {
   std::map<StreamId, std::uint32_t> last;
   for (std::size_t i = 0; i < log.cells.size(); ++i) {
     Cell cell = log.cells[i];
-    if (cell.stream == kNobody || !streams_[cell.stream].idempotent) continue;
+    if (cell.stream == kNobody) continue;
+    const Stream& stream = streams_[cell.stream];
+    if (stream.retries == Retries::plain) continue;
+    // What was given up may still be on its way when its producer goes on elsewhere.
+    if (stream.retries == Retries::none && !stream.records[cell.number].acknowledged) continue;
     auto [it, first] = last.try_emplace(cell.stream, cell.number);
     if (first) continue;
     std::string where = "offset " + std::to_string(i) + " of " + name_of(at) + ": ";
@@ -317,7 +295,7 @@ void Checker::finish_streams() {
   for (const auto& [at, log] : logs_) {
     std::int64_t seen_below_start = 0;
     std::int64_t start = log.start.value_or(Offset(0)).value;
-    // Of a compacted log anything may be gone before anybody saw it.
+    // In a compacted log, any record may be gone before anybody saw it.
     if (log.compacted.drops()) start = log.end.value_or(Offset(start)).value;
     for (std::size_t i = 0; i < log.cells.size(); ++i) {
       if (log.cells[i].stream == kNobody) continue;
@@ -331,7 +309,7 @@ void Checker::finish_streams() {
     if (!topic_exists(stream.at.topic)) continue;
     for (std::uint32_t n = 0; n < stream.records.size(); ++n) {
       Cell cell{static_cast<StreamId>(s), n, false};
-      if (counts[s][n] > 1 && stream.idempotent)
+      if (counts[s][n] > 1 && stream.retries != Retries::plain)
         report(Violation::duplicate, name_of(cell) + " stands " + std::to_string(counts[s][n]) +
                                          " times in " + name_of(stream.at));
       if (counts[s][n] == 0 && stream.records[n].acknowledged && --unread[stream.at] < 0)
@@ -368,7 +346,7 @@ void Checker::finish_compacted(const std::vector<std::vector<std::uint32_t>>& co
     for (std::size_t s = 0; s < streams_.size(); ++s)
       for (std::size_t n = 0; streams_[s].at == at && n < streams_[s].records.size(); ++n)
         // Without sequences a retry may have put it there once more, unseen.
-        if (counts[s][n] == 0 || !streams_[s].idempotent)
+        if (counts[s][n] == 0 || streams_[s].retries == Retries::plain)
           elsewhere.push_back(streams_[s].records[n].keyed);
     auto record = [&log, this](Offset offset) -> std::optional<KeyedRecord> {
       auto index = static_cast<std::size_t>(offset.value);
@@ -376,7 +354,7 @@ void Checker::finish_compacted(const std::vector<std::vector<std::uint32_t>>& co
       return streams_[log.cells[index].stream].records[log.cells[index].number].keyed;
     };
     // A delete horizon may be set by the slowest clock, and be over by the fastest.
-    log.compacted.finish(record, elsewhere, clock_most_ms_ - clock_least_ms_ + kLookMs,
+    log.compacted.finish(record, elsewhere, clock_most_ms_ - clock_least_ms_ + kClockGainMs,
                          [&, ref = at](CompactedView::Fault fault, Offset where) {
                            report_compacted(ref, fault, where);
                          });

@@ -8,7 +8,7 @@
 // with what was acknowledged.
 //
 // It reports, it does not stop: the first violation is the interesting one, later ones may be its
-// consequences. Every kind of violation has a canary (canary.h) that the checker must catch.
+// consequences. Planted bugs (canary.h, tests/canaries) prove that it sees what it should.
 #pragma once
 
 #include <cstdint>
@@ -19,54 +19,16 @@
 #include <string_view>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/ids.h"
-#include "state/catalog.h"
 #include "tests/sim/compacted_view.h"
+#include "tests/sim/violation.h"
 
 namespace weir::sim {
 
-using state::PartitionRef;
-
-enum class Violation : std::uint8_t {
-  lost,           // acknowledged, and not there
-  duplicate,      // twice, though its producer is idempotent
-  reordered,      // not in the order of its idempotent producer
-  altered,        // other bytes than were sent, or never sent
-  two_values,     // another record at an offset that was read or acknowledged before
-  hole,           // offsets are not dense
-  skipping_poll,  // an answer does not begin at the asked offset, or jumps
-  withdrawn,      // read once, and beyond the end later
-  stale_refusal,  // refused although what it names existed before the request
-  stale_end,      // an end below what was acknowledged before the request
-  wrong_refusal,  // the next batch of an idempotent producer was refused
-  corrupt,        // a broker says that data is damaged
-  digest,         // two states at one position
-  halted,         // a broker stopped serving
-  missing,        // the state names an object that is not in the store
-  leaked,         // an object that nothing names stays in the store
-  kept,           // records stay beyond their retention
-  stuck,          // no progress in bounded time after the last fault
-  // Compacted topics: compacted_view.h.
-  resurrected,     // a record that was gone is there again, or an older one than what is gone
-  tombstone_gone,  // before delete.retention.ms
-  uncompacted,     // an older record of a key below the offset up to which all is clean
-  // Groups: group_checker.h.
-  two_owners,       // two members own a partition in one generation
-  offset_back,      // a committed offset below one that was known before
-  skipped_work,     // a committed offset beyond what was processed
-  fenced_commit,    // a commit of an older generation after one of a newer
-  committed_twice,  // a position was committed twice with success
-  torn_output,      // an offset without the output that was committed with it
-  expired_alive,    // a member with a sign of life in the log was put out as silent
-};
-std::string_view to_string(Violation kind);
-
-struct Finding {
-  Violation kind;
-  std::string text;
-};
+using api::PartitionRef;
 
 using StreamId = std::uint32_t;
 
@@ -75,29 +37,45 @@ struct Seen {
   Offset offset;
   StreamId stream = 0;
   std::uint32_t number = 0;
-  /// Of everything in it.
+  /// The hash of everything in the record.
   std::uint64_t hash = 0;
   std::uint64_t key_hash = 0;
   bool tombstone = false;
 };
 
+/// One batch, as a reader got it.
+struct SeenBatch {
+  Offset base;
+  std::int64_t base_timestamp_ms = 0;
+  /// The hash of all bytes of the batch.
+  std::uint64_t hash = 0;
+};
+
+/// What a producer does about a batch without a clear success.
+enum class Retries : std::uint8_t {
+  idempotent,  // sends it again with its sequence: each record once, and in order
+  plain,       // sends it again: at least once
+  none,        // gives it up: at most once, and in order as far as it was acknowledged
+};
+
 class Checker {
  public:
-  // Producers.
-  StreamId add_stream(PartitionRef at, bool idempotent);
-  /// The next record of the stream; told before it is sent for the first time.
+  // Producers report through the functions below.
+  StreamId add_stream(PartitionRef at, Retries retries);
+  /// Announces the next record of the stream, before it is sent for the first time.
   void sent(StreamId stream, const Seen& record, std::int64_t timestamp_ms = 0);
   struct Run {
     StreamId stream = 0;
     std::uint32_t first = 0;
     std::uint32_t count = 0;
   };
-  /// `base`: offset of the run's first record, -1 where the answer did not say.
+  /// Reports an acknowledgement. `base` is the offset of the run's first record, -1 where the
+  /// answer did not say.
   void acknowledged(const Run& run, Offset base);
-  /// A refusal that no right broker gives: see wrong_refusal.
+  /// Reports a refusal that no correct broker gives; see Violation::wrong_refusal.
   void refused_next(const Run& run, std::string_view why);
 
-  // Readers.
+  // Readers report each answer as a Poll.
   struct Poll {
     std::string reader;
     PartitionRef at;
@@ -107,10 +85,12 @@ class Checker {
     /// Where the answer ends; -1: behind its last record.
     Offset next{-1};
     std::int64_t now_ms = 0;
-    /// Part of a reading from start to end, with everything at rest.
+    /// Whether the poll is part of a reading from start to end, with everything at rest.
     bool final = false;
   };
   void polled(const Poll& poll);
+  /// Unless it is compacted, a batch has the same bytes on every broker and at every time.
+  void batch_seen(PartitionRef at, const SeenBatch& batch, std::string_view who);
 
   /// What was known of a partition before a request began: no later answer may fall behind it.
   struct Known {
@@ -122,7 +102,7 @@ class Checker {
   void refused_topic(PartitionRef at, std::string_view who);
   void answered_end(PartitionRef at, Offset end, Known before, std::string_view who);
 
-  // Topics.
+  // Changes of topics are reported through the functions below.
   void topic_created(TopicId topic) { topics_[topic] = true; }
   /// From now on the topic may be gone.
   void topic_deletion_asked(TopicId topic) { topics_[topic] = false; }
@@ -143,15 +123,15 @@ class Checker {
   /// A broker's clock shows so much more than the true time. One that is off by more than
   /// `kClockWrongMs` is wrong, and must count for nothing.
   void clock_seen(std::int64_t ahead_ms);
-  static constexpr std::int64_t kClockWrongMs = 3'600'000;
-  /// Called before anything is judged by where a partition starts.
-  void before_judging(std::function<void()> look) { look_ = std::move(look); }
+  static constexpr std::int64_t kClockWrongMs = 600'000;
+  /// Sets a callback that runs before any check that depends on where a partition starts.
+  void set_start_refresher(std::function<void()> refresh) { refresh_starts_ = std::move(refresh); }
 
   /// From now on the topic may be compacted.
   void compaction_asked(TopicId topic, std::int64_t delete_retention_ms);
   bool may_be_compacted(PartitionRef at) const { return compacted_.contains(at.topic); }
 
-  // Brokers.
+  // Reports the digest of a broker's state at a position.
   void digest(std::string_view broker, Position at, Hash128 digest);
   void report(Violation kind, std::string text);
 
@@ -170,7 +150,7 @@ class Checker {
   struct Cell {
     StreamId stream = kNobody;
     std::uint32_t number = 0;
-    /// By a reader; an answer to a producer fills a cell, too.
+    /// Whether a reader saw the record; an answer to a producer fills a cell, too.
     bool read = false;
   };
   struct Record {
@@ -180,11 +160,12 @@ class Checker {
   };
   struct Stream {
     PartitionRef at;
-    bool idempotent = false;
+    Retries retries = Retries::plain;
     std::vector<Record> records;
   };
   struct Log {
     std::vector<Cell> cells;
+    std::map<Offset, std::uint64_t> batch_hashes;
     Offset start_max{0};
     Offset committed_end{0};
     std::optional<Offset> start;
@@ -209,10 +190,11 @@ class Checker {
   std::map<TopicId, Retention> retention_;
   /// Topics that may be compacted, with their delete.retention.ms.
   std::map<TopicId, std::int64_t> compacted_;
-  /// Of the brokers whose clocks are about right; 0 is that of the clients.
+  /// The range of clock offsets among brokers whose clocks are about right; the clients' offset is
+  /// 0.
   std::int64_t clock_least_ms_ = 0;
   std::int64_t clock_most_ms_ = 0;
-  std::function<void()> look_;
+  std::function<void()> refresh_starts_;
   std::map<Position, std::pair<Hash128, std::string>> digests_;
   std::vector<Finding> findings_;
   std::uint64_t records_sent_ = 0;

@@ -15,6 +15,7 @@ class CheckerTest : public ::testing::Test {
     for (int i = 0; i < 10; ++i) {
       checker_.sent(stream_, seen(0, static_cast<std::uint32_t>(i)));
       checker_.sent(plain_, seen(0, static_cast<std::uint32_t>(i), plain_));
+      checker_.sent(once_, seen(0, static_cast<std::uint32_t>(i), once_));
     }
   }
   Seen seen(std::int64_t offset, std::uint32_t number) const {
@@ -38,8 +39,9 @@ class CheckerTest : public ::testing::Test {
 
   Checker checker_;
   PartitionRef at_{TopicId::from_bytes(as_bytes("0123456789abcdef")), PartitionIndex(0)};
-  StreamId stream_ = checker_.add_stream(at_, true);
-  StreamId plain_ = checker_.add_stream(at_, false);
+  StreamId stream_ = checker_.add_stream(at_, Retries::idempotent);
+  StreamId plain_ = checker_.add_stream(at_, Retries::plain);
+  StreamId once_ = checker_.add_stream(at_, Retries::none);
 };
 
 TEST_F(CheckerTest, is_content_with_a_right_history) {
@@ -184,6 +186,34 @@ TEST_F(CheckerTest, reports_what_others_found) {
   checker_.refused_next({stream_, 0, 1}, "out_of_order_sequence");
   checker_.report(Violation::halted, "b1");
   expect({Violation::wrong_refusal, Violation::halted});
+}
+
+TEST_F(CheckerTest, finds_twice_what_was_sent_once) {
+  poll(0, {seen(0, 0, once_), seen(1, 0, once_)});
+  end(0, 2);
+  expect({Violation::duplicate});
+}
+
+TEST_F(CheckerTest, finds_acknowledged_batches_out_of_order_that_nobody_repeated) {
+  checker_.acknowledged({once_, 0, 1}, Offset(1));
+  checker_.acknowledged({once_, 1, 1}, Offset(0));
+  poll(0, {seen(0, 1, once_), seen(1, 0, once_)});
+  end(0, 2);
+  expect({Violation::reordered});
+}
+
+TEST_F(CheckerTest, lets_a_batch_that_was_given_up_land_late) {
+  checker_.acknowledged({once_, 1, 1}, Offset(0));
+  poll(0, {seen(0, 1, once_), seen(1, 0, once_)});
+  end(0, 2);
+  expect({});
+}
+
+TEST_F(CheckerTest, finds_a_batch_with_other_bytes_on_another_broker) {
+  checker_.batch_seen(at_, {Offset(0), 0, kHash}, "b1");
+  checker_.batch_seen(at_, {Offset(0), 0, kHash}, "b2");
+  checker_.batch_seen(at_, {Offset(0), 0, kHash + 1}, "b3");
+  expect({Violation::two_values});
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ struct State {
 
 /// A seed that computes for so long is in an endless loop.
 constexpr rlim_t kProcessorSecondsMax = 300;
-/// One that is there for so long hangs, however busy the machine is.
+/// A seed that runs for this long hangs, however busy the machine is.
 constexpr unsigned kRealSecondsMax = 3'600;
 
 [[noreturn]] void be_child(const RunOptions& options, std::FILE* output) {

@@ -14,7 +14,7 @@ namespace weir::sim {
 
 struct Job {
   RunOptions run;
-  /// With two, their traces are compared.
+  /// How often the seed runs; the traces of two runs are compared.
   int times = 1;
 };
 
@@ -30,7 +30,7 @@ struct Ended {
   bool found(Violation kind) const;
 };
 
-/// `ended` is told in the order of the jobs' ends.
+/// Runs the jobs, and calls `ended` for each as it ends.
 void run_jobs(const std::vector<Job>& jobs, std::size_t at_a_time,
               const std::function<void(const Job&, const Ended&)>& ended);
 

@@ -14,7 +14,7 @@ class Client {
   virtual rt::Task<void> run() = 0;
   virtual void finish() = 0;
   virtual bool done() const = 0;
-  /// For people, when it is stuck.
+  /// Describes the client's state, for the report when it is stuck.
   virtual std::string describe() const = 0;
 };
 

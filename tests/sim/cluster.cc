@@ -1,8 +1,11 @@
 #include "tests/sim/cluster.h"
 
 #include <algorithm>
+#include <cstdio>
 
 #include "rt/sim/disk.h"
+#include "state/limits.h"
+#include "tests/sim/limits.h"
 #include "tests/sim/process.h"
 
 namespace weir::sim {
@@ -12,6 +15,7 @@ std::string_view to_string(Backend backend) {
     case Backend::memory_log: return "memory";
     case Backend::object_log: return "object";
     case Backend::files: return "files";
+    case Backend::s3: return "s3";
   }
   return "?";
 }
@@ -20,9 +24,12 @@ Cluster::Cluster(rt::sim::SimWorld& world, Checker& checker, ClusterOptions opti
     : world_(world),
       checker_(checker),
       options_(std::move(options)),
+      weather_(options_.fair_weather),
       answers_(options_.canary, world.random()),
       canary_log_(options_.canary, world.random()),
-      shared_store_(store_, options_.canary, world.random()) {
+      shared_store_(store_, options_.canary, world.random()),
+      bucket_(shared_store_) {
+  bucket_.flaws() = options_.flaws;
   for (std::size_t i = 0; i < options_.brokers; ++i)
     brokers_.emplace_back().host = "b" + std::to_string(i + 1);
 }
@@ -46,15 +53,27 @@ void Cluster::start(std::size_t index) {
   node_options.wall_skew = Duration(10ms) * static_cast<std::int64_t>(random.below(2'000)) - 10s;
   // Where retention is seconds long, clocks that are right differ by less.
   if (options_.one_wrong_clock) node_options.wall_skew /= 5;
-  // Clocks may run wrong, within the factor of two of promise 3.
+  // A cluster that is founded in the future has nothing by which it could know better.
+  const bool may_err = index == 0 && (options_.start_clock_error < 0s || true_clock_ != nullptr);
+  broker.clock_error = may_err && random.below(2) == 0 ? options_.start_clock_error : Duration(0);
+  node_options.wall_skew += broker.clock_error;
+  note(broker.clock_error == 0s ? "start" : "start with a wrong clock", index);
+  broker.started = world_.now();
+  // Clocks may run fast or slow, within a factor of two; correctness must not depend on them.
   bool wrong = random.below(4) == 0;
   node_options.clock_rate_ppm =
-      wrong ? 750'000 + static_cast<std::int64_t>(random.below(600'000)) : 1'000'000;
+      wrong ? kClockRatePpmMin +
+                  static_cast<std::int64_t>(random.below(kClockRatePpmMax - kClockRatePpmMin))
+            : 1'000'000;
   broker.node = &world_.start_node(node_options);
   bool in_log = options_.canary != Canary::none && options_.backend == Backend::memory_log;
   commitlog::CommitLog& log = in_log ? static_cast<commitlog::CommitLog&>(canary_log_)
                                      : static_cast<commitlog::CommitLog&>(log_);
-  BrokerProcess::Shared shared{shared_store_, log, weather_};
+  BrokerProcess::Shared shared{.store = shared_store_,
+                               .log = log,
+                               .bucket = bucket_,
+                               .weather = weather_,
+                               .checker = checker_};
   broker.process =
       &broker.node->make<BrokerProcess>(*broker.node, shared, options_, engine_options(broker));
   ++broker.generation;
@@ -139,12 +158,41 @@ void Cluster::lose_power() {
     if (broker.node) gone(broker, true);
 }
 
+bool Cluster::all_ready() {
+  for (std::size_t i = 0; i < size(); ++i)
+    if (!serving(i) || !serving(i)->ready()) return false;
+  return true;
+}
+
+std::optional<Error> Cluster::start_failure(std::size_t broker) const {
+  return alive(broker) ? brokers_[broker].process->failure() : std::nullopt;
+}
+
+bool Cluster::is_behind_unnoticed(std::size_t broker) const {
+  return brokers_[broker].clock_error < 0s && !right_time_marked_;
+}
+
+void Cluster::set_clocks_right() {
+  options_.start_clock_error = 0s;
+  for (Broker& broker : brokers_)
+    if (broker.node) broker.node->jump_wall_clock(-std::exchange(broker.clock_error, 0s));
+}
+
+void Cluster::note(const char* what, std::uint64_t value) {
+  world_.note(what, value);
+  if (!options_.verbose) return;
+  std::fprintf(stderr, "%8.3f -- %s %s\n",
+               static_cast<double>(world_.now().time_since_epoch() / 1ms) / 1000, what,
+               std::to_string(value).c_str());
+}
+
 void Cluster::revive() {
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     Broker& broker = brokers_[i];
-    if (!broker.node || !broker.process->failed()) continue;
-    broker.node->kill();
-    gone(broker, false);
+    if (!broker.node) continue;
+    const std::optional<Duration> life = start_failure(i) ? options_.rest_max : options_.life;
+    if (!life || world_.now() - broker.started < *life) continue;
+    kill(i);
     start(i);
   }
 }
@@ -156,13 +204,13 @@ void Cluster::inspect() {
 void Cluster::inspect(Broker& broker) {
   if (!broker.process || !broker.process->engine()) return;
   const auto& state = static_cast<const state::State&>(broker.process->engine()->catalog());
-  const std::string halted = broker.process->engine()->status().halted;
+  const std::string& halted = broker.process->engine()->follower().halted();
   if (!halted.empty()) checker_.report(Violation::halted, broker.host + ": " + halted);
   if (true_clock_)
     checker_.clock_seen(broker.process->engine()->loop().wall_now().value -
                         true_clock_->wall_now().value);
   std::optional<Position> at = state.position();
-  if (!at) return;
+  if (!at || at == broker.inspected) return;
   Position from = broker.inspected.value_or(*at);
   for (Position p = from; p <= *at; p = p.next()) {
     std::optional<Hash128> digest = state.digest_at(p);
@@ -172,13 +220,19 @@ void Cluster::inspect(Broker& broker) {
     checker_.digest(broker.host, p, *digest);
   }
   broker.inspected = *at;
-  look_at_starts(state);
+  report_starts(state);
+  // At level 1 a large step back overwrites the marks before it.
+  const bool marks_last =
+      state.level() >= state::kLevel2 || -options_.start_clock_error / 1ms < state::kClockStepMaxMs;
+  if (true_clock_ && marks_last &&
+      state.clock_ms() > true_clock_->wall_now().value - Checker::kClockWrongMs)
+    right_time_marked_ = true;
 }
 
-void Cluster::look_at_starts(const state::State& state) {
+void Cluster::report_starts(const state::State& state) {
   if (!true_clock_) return;
   for (const auto& [id, retention] : checker_.retention()) {
-    const state::TopicInfo* topic = state.topic(id);
+    const api::TopicInfo* topic = state.topic(id);
     for (std::int32_t p = 0; topic && p < topic->partitions; ++p) {
       PartitionRef at{id, PartitionIndex(p)};
       auto info = state.partition(at);

@@ -3,8 +3,8 @@
 //
 // A broker process is an engine with its own view of the storage. It may be killed at any instant
 // and is started again by the nemesis, or after a while by itself when its start fails. Two kinds
-// of storage: in memory, behind weather, or files on one simulated machine, whose faults are those
-// of the disk.
+// of storage: in memory, behind weather (and with `s3` behind the real driver), or files on one
+// simulated machine, whose faults are those of the disk.
 #pragma once
 
 #include <memory>
@@ -18,11 +18,12 @@
 #include "rt/sim/node.h"
 #include "rt/sim/world.h"
 #include "tests/sim/canary.h"
+#include "tests/sim/s3_bucket.h"
 #include "tests/sim/weather.h"
 
 namespace weir::sim {
 
-enum class Backend : std::uint8_t { memory_log, object_log, files };
+enum class Backend : std::uint8_t { memory_log, object_log, files, s3 };
 std::string_view to_string(Backend backend);
 
 struct ClusterOptions {
@@ -34,6 +35,16 @@ struct ClusterOptions {
   Canary canary = Canary::none;
   /// Only the first broker's clock jumps, by a year.
   bool one_wrong_clock = false;
+  /// By so much the first broker's clock is wrong at every other start.
+  Duration start_clock_error{};
+  /// A process is killed at this age, and another one started.
+  std::optional<Duration> life;
+  /// The cluster begins at feature level 1, and is raised while it runs.
+  bool raises_level = false;
+  Weather fair_weather;
+  S3Bucket::Flaws flaws;
+  /// How long readers rest between requests at most, and a broker between two starts that fail.
+  Duration rest_max{};
   /// Brokers listen for Kafka clients.
   bool servers = false;
   /// Log lines of the brokers go to stderr.
@@ -58,6 +69,10 @@ class Cluster {
   rt::sim::SimWorld& world() { return world_; }
   Checker& checker() { return checker_; }
   Weather& weather() { return weather_; }
+  void clear_weather() { weather_ = options_.fair_weather; }
+  S3Bucket& bucket() { return bucket_; }
+  /// Adds an event to the trace, and to the log lines.
+  void note(const char* what, std::uint64_t value);
   CanaryAnswers& answers() { return answers_; }
   std::size_t size() const { return brokers_.size(); }
   /// Where the files are; only with Backend::files.
@@ -65,12 +80,12 @@ class Cluster {
   static constexpr std::uint16_t kPort = 9092;
   const std::string& host(std::size_t broker) const { return brokers_[broker].host; }
 
-  // Brokers.
+  // The functions below start and end broker processes.
   void start(std::size_t broker);
   void kill(std::size_t broker);
   /// As `kill`, but nobody hears of it.
   void vanish(std::size_t broker);
-  /// Clean stop, then exit; killed if that takes longer than `bound`.
+  /// Stops a broker cleanly, or kills it if that takes longer than `bound`.
   void stop(std::size_t broker, Duration bound);
   void pause(std::size_t broker);
   void resume(std::size_t broker);
@@ -80,24 +95,32 @@ class Cluster {
   rt::sim::SimNode* node(std::size_t broker) { return brokers_[broker].node; }
   /// The engine, once it serves; else null.
   engine::ClusterEngine* serving(std::size_t broker);
-  /// Brokers that fail to start are started again.
+  bool all_ready();
+  std::optional<Error> start_failure(std::size_t broker) const;
+  /// Brokers that fail to start, or whose life is over, are started again.
   void revive();
+  /// Ends `start_clock_error`, in a running broker too.
+  void set_clocks_right();
+  /// Whether the broker's clock is behind, and the log may keep no mark of the right time.
+  bool is_behind_unnoticed(std::size_t broker) const;
+  /// Stops killing processes at the age `life`.
+  void let_live() { options_.life.reset(); }
   /// The true time, for what retention may drop; that of a node whose clock is right.
   void set_true_clock(const rt::Clock& clock) { true_clock_ = &clock; }
   objstore::MemoryStore& store() { return store_; }
   /// Compares the states of all brokers, and looks for halted ones.
   void inspect();
 
-  // Network between clients and brokers.
+  // The functions below control the network between clients and brokers.
   void cut(std::size_t broker) { brokers_[broker].cut = true; }
   void heal(std::size_t broker);
   Duration draw_latency();
   using Delivery = std::move_only_function<void()>;
   /// Does `delivery` now, or once the broker can be reached again.
   void deliver(std::size_t broker, Delivery delivery);
-  /// Changes with each process of the broker.
+  /// A number that changes with each process of the broker.
   std::uint64_t generation(std::size_t broker) const { return brokers_[broker].generation; }
-  /// Told when the present process dies, unless it vanishes in silence.
+  /// `waiting` is told when the present process dies, unless it vanishes in silence.
   void watch(std::size_t broker, std::weak_ptr<Waiting> waiting);
 
  private:
@@ -106,13 +129,15 @@ class Cluster {
     rt::sim::SimNode* node = nullptr;
     BrokerProcess* process = nullptr;
     std::uint64_t generation = 0;
+    MonoTime started;
+    Duration clock_error{};
     std::optional<Position> inspected;
     bool cut = false;
     std::vector<Delivery> held;
     std::vector<std::weak_ptr<Waiting>> waiting;
   };
   void inspect(Broker& broker);
-  void look_at_starts(const state::State& state);
+  void report_starts(const state::State& state);
   void gone(Broker& broker, bool silently);
   engine::Options engine_options(const Broker& broker) const;
 
@@ -122,10 +147,12 @@ class Cluster {
   Weather weather_;
   CanaryAnswers answers_;
   const rt::Clock* true_clock_ = nullptr;
+  bool right_time_marked_ = false;
   objstore::MemoryStore store_;
   commitlog::MemoryLog log_;
   CanaryLog canary_log_;
   CanaryStore shared_store_;
+  S3Bucket bucket_;
   std::vector<Broker> brokers_;
 };
 

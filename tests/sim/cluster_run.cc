@@ -4,55 +4,13 @@
 
 #include "tests/sim/maintenance.h"
 #include "tests/sim/maintenance_canaries.h"
+#include "tests/sim/set_up.h"
 
 namespace weir::sim {
 
 namespace {
 
 constexpr Duration kStep = 100ms;
-
-template <class T>
-T pick(rt::Random& random, std::initializer_list<T> choices) {
-  return choices.begin()[random.below(choices.size())];
-}
-
-ClusterOptions draw_cluster(const RunOptions& options, rt::Random& random, std::string& set_up) {
-  ClusterOptions cluster;
-  cluster.canary = options.canary;
-  cluster.verbose = options.verbose;
-  cluster.servers = options.workload == Workload::broker;
-  cluster.brokers = 2 + random.below(2);
-  cluster.backend = pick(random, {Backend::memory_log, Backend::object_log, Backend::files});
-  if (options.canary != Canary::none) cluster.backend = Backend::memory_log;
-  if (options.canary == Canary::early_truncation) cluster.backend = Backend::object_log;
-  cluster.cache_bytes = pick<std::size_t>(random, {4'000, 100'000, 8u << 20});
-  cluster.witness = random.below(2) == 0;
-  engine::Options& engine = cluster.engine;
-  engine.session_timeout = pick<Duration>(random, {2s, 3s, 9s});
-  engine.flush_interval_min = pick<Duration>(random, {0ms, 0ms, 5ms, 50ms});
-  engine.flush_interval_max = engine.flush_interval_min + pick<Duration>(random, {5ms, 100ms});
-  engine.segment_bytes = pick<std::size_t>(random, {1'500, 8u << 20});
-  engine.inline_bytes = pick<std::size_t>(random, {0, 800, 3'000, 1u << 20});
-  if (options.canary == Canary::wrong_segment || options.canary == Canary::damaged_segment) {
-    engine.inline_bytes = 0;
-    cluster.cache_bytes = 4'000;
-  }
-  engine.commit_gap = pick<Duration>(random, {0ms, 0ms, 20ms});
-  engine.poll_busy = pick<Duration>(random, {20ms, 100ms});
-  engine.snapshot_entries = pick<std::uint64_t>(random, {20, 100, 1'000});
-  engine.snapshot_interval_min = pick<Duration>(random, {1s, 5s});
-  if (options.workload == Workload::maintenance) {
-    engine.maintenance = draw_maintenance(random);
-    engine.snapshot_entries = pick<std::uint64_t>(random, {20, 60});
-    engine.snapshot_interval_min = 1s;
-    cluster.one_wrong_clock = true;
-    if (options.canary == Canary::careless_collector) engine.inline_bytes = 0;
-  }
-  set_up = std::to_string(cluster.brokers) + " brokers, " +
-           std::string(to_string(cluster.backend)) + ", cache " +
-           std::to_string(cluster.cache_bytes) + ", inline " + std::to_string(engine.inline_bytes);
-  return cluster;
-}
 
 /// Trouble that lasts so long in fair weather does not pass.
 constexpr Duration kTroubleMax = 30s;
@@ -74,12 +32,18 @@ rt::Task<void> read_all_of(Caller& caller, Topics& topics, std::size_t broker) {
   }
 }
 
-rt::Task<void> look_at_members(Caller& caller, std::size_t broker, Look& out) {
+rt::Task<void> create_into(Caller& caller, api::NewTopic topic, std::optional<TopicId>& id) {
+  id = co_await create_topic(caller, std::move(topic));
+}
+
+rt::Task<void> read_members(Caller& caller, std::size_t broker, BrokerView& out) {
   for (;;) {
-    Request<Look> request = [](engine::ClusterEngine& engine) { return look_at(engine, {}, 4s); };
-    auto look = co_await caller.call<Look>(broker, std::move(request), 4s);
-    if (look && look->proved) {
-      out = *look;
+    Request<BrokerView> request = [](engine::ClusterEngine& engine) {
+      return view_after_barrier(engine, {}, 4s);
+    };
+    auto view = co_await caller.call<BrokerView>(broker, std::move(request), 4s);
+    if (view && view->proved) {
+      out = *view;
       co_return;
     }
     co_await rt::sleep_for(caller.loop(), kStep);
@@ -89,8 +53,8 @@ rt::Task<void> look_at_members(Caller& caller, std::size_t broker, Look& out) {
 }  // namespace
 
 ClusterRun::ClusterRun(const RunOptions& options) : options_(options), world_(options.seed) {
-  cluster_ =
-      std::make_unique<Cluster>(world_, checker_, draw_cluster(options, world_.random(), set_up_));
+  cluster_ = std::make_unique<Cluster>(world_, checker_, draw_cluster(options, world_.random()));
+  set_up_ = to_text(cluster_->options());
   nemesis_ = std::make_unique<Nemesis>(*cluster_);
 }
 
@@ -103,6 +67,11 @@ bool ClusterRun::run_while(const std::function<bool()>& predicate, Duration limi
     if (checker_.findings().size() >= kFindingsMax) return false;
   }
   return true;
+}
+
+bool ClusterRun::run_for(Duration time) {
+  return run_while([this, until = world_.now() + time] { return world_.now() < until; },
+                   time + kStep);
 }
 
 void ClusterRun::tend() {
@@ -126,26 +95,12 @@ bool ClusterRun::run_task(rt::Task<void> task, Duration limit) {
   return run_while([done] { return !*done; }, limit);
 }
 
-WriterOptions ClusterRun::draw_writer(PartitionRef at) {
-  rt::Random& random = world_.random();
-  WriterOptions writer;
-  writer.at = at;
-  writer.idempotent = random.below(4) != 0;
-  writer.eager = random.below(2) == 0;
-  writer.records_per_batch_max = pick<std::uint32_t>(random, {1, 8, 25});
-  writer.value_bytes_max = pick<std::uint32_t>(random, {1, 60, 400});
-  writer.codec = pick(random, {codec::Codec::none, codec::Codec::none, codec::Codec::lz4});
-  writer.pace = pick<Duration>(random, {500ms, 2s, 5s});
-  writer.time_out = pick<Duration>(random, {500ms, 2s, 5s});
-  if (options_.workload == Workload::maintenance)
-    writer.tombstones_percent = pick<std::uint32_t>(random, {0, 10, 30});
-  if (options_.canary == Canary::wrong_segment) {
-    // Batches of one shape, so that a wrong one is not noticed by its size.
-    writer.records_per_batch_max = writer.value_bytes_max = 1;
-    writer.codec = codec::Codec::none;
-    writer.pace = 200ms;
-  }
-  return writer;
+std::optional<TopicId> ClusterRun::add_lasting_topic(const std::string& name,
+                                                     std::int32_t partitions) {
+  auto& id = clients_->make<std::optional<TopicId>>();
+  if (!run_task(create_into(*admin_caller_, {name, partitions, 1, {}}, id), kRecoveryMax))
+    checker_.report(Violation::stuck, "the topic " + name + " could not be created");
+  return id;
 }
 
 void ClusterRun::start_client(rt::sim::SimNode& node, Client& client) {
@@ -164,11 +119,13 @@ void ClusterRun::add_writers() {
 
 void ClusterRun::add_writer(PartitionRef at) {
   Caller& caller = clients_->make<Caller>(*cluster_, *clients_);
-  start_client(*clients_, clients_->make<Writer>(caller, *topics_, draw_writer(at)));
+  start_client(*clients_, clients_->make<Writer>(caller, *topics_,
+                                                 draw_writer(options_, at, world_.random())));
 }
 
 KafkaClientParts ClusterRun::kafka_parts(rt::sim::SimNode& node) {
   std::vector<rt::Endpoint> bootstrap;
+  bootstrap.reserve(cluster_->size());
   for (std::size_t i = 0; i < cluster_->size(); ++i)
     bootstrap.push_back({cluster_->host(i), Cluster::kPort});
   return {node, checker_, *topics_, std::move(bootstrap)};
@@ -205,15 +162,17 @@ void ClusterRun::add_readers() {
 }
 
 void ClusterRun::begin() {
+  if (cluster_->options().backend == Backend::s3 && world_.random().below(4) == 0)
+    try_store_without_conditions();
   for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->start(i);
   clients_ = &world_.start_node({.host = "clients"});
   Topics& topics = clients_->make<Topics>();
   admin_caller_ = &clients_->make<Caller>(*cluster_, *clients_);
   admin_ = &clients_->make<Admin>(*admin_caller_, topics);
-  if (options_.workload == Workload::maintenance) {
+  if (maintains()) {
     admin_->use_retention();
     cluster_->set_true_clock(clients_->loop());
-    checker_.before_judging([this] { cluster_->inspect(); });
+    checker_.set_start_refresher([this] { cluster_->inspect(); });
   }
   for (int i = 0; i < 3; ++i)
     if (!run_task(admin_->create("first" + std::to_string(i), 1 + i), kRecoveryMax))
@@ -229,6 +188,7 @@ void ClusterRun::begin() {
   }
   add_readers();
   if (options_.workload == Workload::groups) add_group();
+  if (options_.workload == Workload::weather) add_committer();
 }
 
 void ClusterRun::struggle() {
@@ -238,9 +198,7 @@ void ClusterRun::struggle() {
            checker_.records_sent() >= options_.records;
   };
   while (!enough() && checker_.findings().size() < kFindingsMax) {
-    Duration wait = nemesis_->strike();
-    if (!run_while([&, until = world_.now() + wait] { return world_.now() < until; }, kRunMax))
-      return;
+    if (!run_for(nemesis_->strike())) return;
     if (world_.now() - begun > kRunMax) {
       checker_.report(Violation::stuck,
                       "too few records were sent: " + std::to_string(checker_.records_sent()));
@@ -249,18 +207,11 @@ void ClusterRun::struggle() {
   }
 }
 
-bool ClusterRun::all_ready() {
-  for (std::size_t i = 0; i < cluster_->size(); ++i) {
-    engine::ClusterEngine* engine = cluster_->serving(i);
-    if (!engine || !engine->status().ready) return false;
-  }
-  return true;
-}
-
 void ClusterRun::recover() {
+  cluster_->note("mend", 0);
   nemesis_->mend();
   admin_->finish();
-  if (!run_while([&] { return !admin_->done() || !all_ready(); }, kRecoveryMax))
+  if (!run_while([&] { return !admin_->done() || !cluster_->all_ready(); }, kRecoveryMax))
     checker_.report(Violation::stuck, "not all brokers became ready after the last fault");
   end(clients_running_);
   if (!members_.empty()) recover_group();
@@ -280,21 +231,20 @@ void ClusterRun::end(const std::vector<Client*>& clients) {
 
 void ClusterRun::check_members() {
   // Whoever is gone is expired by then.
-  world_.run_for(cluster_->options().engine.session_timeout * 3 + 10s);
-  tend();
+  run_for(cluster_->options().engine.session_timeout * 3 + 10s);
   std::vector<NodeId> expected;
   for (std::size_t i = 0; i < cluster_->size(); ++i)
     if (engine::ClusterEngine* engine = cluster_->serving(i)) expected.push_back(engine->node_id());
   std::sort(expected.begin(), expected.end());
   for (std::size_t i = 0; i < cluster_->size(); ++i) {
-    Look look;
-    if (!run_task(look_at_members(*admin_caller_, i, look), kRecoveryMax)) {
+    BrokerView view;
+    if (!run_task(read_members(*admin_caller_, i, view), kRecoveryMax)) {
       checker_.report(Violation::stuck, "b" + std::to_string(i + 1) + " does not answer");
       return;
     }
-    if (look.brokers != expected)
+    if (view.brokers != expected)
       checker_.report(Violation::stuck, "b" + std::to_string(i + 1) + " lists " +
-                                            std::to_string(look.brokers.size()) + " brokers, " +
+                                            std::to_string(view.brokers.size()) + " brokers, " +
                                             std::to_string(expected.size()) + " live");
   }
 }
@@ -317,12 +267,14 @@ rt::Task<void> audit_on(Caller& caller, std::size_t broker, std::vector<Finding>
 
 /// The quiet after the storm: nothing may be left over, missing, or kept for too long. Compaction
 /// with a small table of keys takes many runs, and every one leaves objects to be deleted.
-void ClusterRun::settle() {
-  MonoTime give_up = world_.now() + kRecoveryMax * 5;
+void ClusterRun::await_clean_store() {
+  const Duration horizon = cluster_->options().engine.maintenance.horizon_interval;
+  const MonoTime begun = world_.now();
+  const MonoTime give_up = begun + kSettleMax + horizon * kSettleHorizonsMax;
   std::vector<Finding> left;
   do {
     left.clear();
-    run_while([until = world_.now() + 1s, this] { return world_.now() < until; }, kRunMax);
+    run_for(1s + (world_.now() - begun) / 10);
     if (!run_task(audit_on(*admin_caller_, 0, left), kRecoveryMax)) break;
   } while (!left.empty() && world_.now() < give_up);
   for (const Finding& finding : left) checker_.report(finding.kind, finding.text);
@@ -355,22 +307,27 @@ Report ClusterRun::report() {
 
 Report ClusterRun::run() {
   begin();
-  if (checker_.findings().empty()) struggle();
+  const bool weather = options_.workload == Workload::weather;
+  if (checker_.findings().empty() && weather && !cluster_->options().life) run_trial();
+  if (!checker_.findings().empty()) return report();
+  weather ? weather_storm() : struggle();
   auto go_on = [this] { return checker_.findings().size() < kFindingsMax; };
-  if (go_on() && topics_) recover();
+  if (go_on()) recover();
   bool stuck = std::any_of(checker_.findings().begin(), checker_.findings().end(),
                            [](const Finding& f) { return f.kind == Violation::stuck; });
-  if (go_on() && topics_ && !stuck) {
-    check_members();
-    if (options_.workload == Workload::maintenance) settle();
+  if (go_on() && !stuck) {
+    if (!cluster_->options().life) check_members();
+    if (maintains()) await_clean_store();
+    cluster_->let_live();
     read_everything();
     // Once more from the store alone.
     for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->kill(i);
     for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->start(i);
-    if (!run_while([this] { return !all_ready(); }, kRecoveryMax))
+    if (!run_while([this] { return !cluster_->all_ready(); }, kRecoveryMax))
       checker_.report(Violation::stuck, "the brokers did not start again");
     else
       read_everything();
+    if (committer_) run_task(committer_->check(), kRecoveryMax);
     checker_.finish();
   }
   return report();

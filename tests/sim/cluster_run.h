@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tests/sim/admin.h"
+#include "tests/sim/committer.h"
 #include "tests/sim/consumer_member.h"
 #include "tests/sim/group_member.h"
 #include "tests/sim/kafka_clients.h"
@@ -28,28 +29,39 @@ class ClusterRun {
  private:
   void begin();
   void struggle();
+  /// Before the cluster is founded: a broker must refuse to start.
+  void try_store_without_conditions();
+  /// Runs one of the trials of trials.h, or none.
+  void run_trial();
+  void weather_storm();
   void recover();
   /// Clients end what they have begun.
   void end(const std::vector<Client*>& clients);
   void recover_group();
   void check_members();
-  void settle();
+  void await_clean_store();
   void read_everything();
   void add_writers();
   void add_writer(PartitionRef at);
   void add_kafka_writer(PartitionRef at);
   void add_readers();
+  void add_committer();
   void add_group();
   void add_member(Member& member);
   bool group_converged() const;
   void start_client(rt::sim::SimNode& node, Client& client);
   KafkaClientParts kafka_parts(rt::sim::SimNode& node);
-  WriterOptions draw_writer(PartitionRef at);
+  /// Adds a topic that nobody writes to or deletes.
+  std::optional<TopicId> add_lasting_topic(const std::string& name, std::int32_t partitions);
   /// Runs `task` on the clients' node; false if it has not ended within `limit`.
   bool run_task(rt::Task<void> task, Duration limit);
   /// Runs the world in small steps while `predicate` holds.
   bool run_while(const std::function<bool()>& predicate, Duration limit);
-  bool all_ready();
+  /// Runs the world for `time`; returns false if the run ends early.
+  bool run_for(Duration time);
+  bool maintains() const {
+    return options_.workload == Workload::maintenance || options_.workload == Workload::weather;
+  }
   void tend();
   Report report();
 
@@ -61,10 +73,11 @@ class ClusterRun {
   std::unique_ptr<Cluster> cluster_;
   std::unique_ptr<Nemesis> nemesis_;
   rt::sim::SimNode* clients_ = nullptr;
-  // Of the clients' process: leaked with it, as all that a process consists of.
+  // These belong to the clients' process, and are leaked with it like all its parts.
   Topics* topics_ = nullptr;
   Caller* admin_caller_ = nullptr;
   Admin* admin_ = nullptr;
+  Committer* committer_ = nullptr;
   std::vector<rt::sim::SimNode*> kafka_nodes_;
   std::vector<Client*> clients_running_;
   std::vector<Member*> members_;

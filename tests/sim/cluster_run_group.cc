@@ -1,4 +1,4 @@
-// The members of the groups workload: made at the start, and looked at when the weather is fair.
+// The members of the groups workload: made at the start, and checked when the weather is fair.
 #include <algorithm>
 
 #include "tests/sim/cluster_run.h"
@@ -7,11 +7,10 @@ namespace weir::sim {
 
 namespace {
 
-constexpr Duration kStep = 100ms;
 constexpr std::int32_t kGroupPartitions = 6;
 constexpr const char* kGroupTopic = "of-the-group";
 
-/// Of which protocols the members are.
+/// Which protocols the members speak.
 enum class Protocols : std::uint8_t { classic, consumer, mixed };
 
 Protocols draw_protocols(Canary canary, rt::Random& random) {
@@ -30,32 +29,12 @@ const char* name_of(Protocols protocols) {
   return "";
 }
 
-/// A topic of the group alone, which nobody deletes.
-rt::Task<void> create_group_topic(Caller& caller, TopicId& id) {
-  for (;;) {
-    using Made = std::vector<engine::CreateTopicOutcome>;
-    Request<Made> request = [](engine::ClusterEngine& engine) {
-      return engine.create_topics({{kGroupTopic, kGroupPartitions, 1, {}}},
-                                  engine.loop().now() + 4s);
-    };
-    auto made = co_await caller.call<Made>(caller.any_broker(), std::move(request), 4s);
-    if (made && made->front().ok()) {
-      id = made->front().id;
-      co_return;
-    }
-    co_await rt::sleep_for(caller.loop(), kStep);
-  }
-}
-
 }  // namespace
 
 void ClusterRun::add_group() {
   rt::Random& random = world_.random();
-  TopicId topic;
-  if (!run_task(create_group_topic(*admin_caller_, topic), kRecoveryMax)) {
-    checker_.report(Violation::stuck, "the topic of the group could not be created");
-    return;
-  }
+  const std::optional<TopicId> topic = add_lasting_topic(kGroupTopic, kGroupPartitions);
+  if (!topic) return;
   const Protocols protocols = draw_protocols(options_.canary, random);
   // One in three as a load balancer spreads them.
   const bool spread = random.below(3) == 0;
@@ -64,7 +43,7 @@ void ClusterRun::add_group() {
     GroupMemberOptions member;
     member.name = "m" + std::to_string(i + 1);
     member.topic_name = kGroupTopic;
-    member.topic = topic;
+    member.topic = *topic;
     member.partitions = kGroupPartitions;
     member.spread = spread;
     member.is_static = random.below(3) == 0;
@@ -91,21 +70,20 @@ void ClusterRun::add_member(Member& member) {
   clients_->spawn(member.run());
 }
 
-/// The group is looked at when all others have ended, for it needs some time.
+/// The group is checked when all others have ended, for it needs some time.
 void ClusterRun::recover_group() {
   for (Member* member : members_) member->behave();
   if (!run_while([&] { return !group_converged(); }, kRecoveryMax))
     for (const Member* member : members_)
       checker_.report(Violation::stuck, "the group did not settle: " + member->describe());
-  run_while([&, until = world_.now() + kGroupFairTime] { return world_.now() < until; },
-            kRecoveryMax);
+  run_for(kGroupFairTime);
   if (group_checker_.commits() < kGroupCommitsMin)
     checker_.report(Violation::stuck, "the group has committed too little: " +
                                           std::to_string(group_checker_.commits()));
   end({members_.begin(), members_.end()});
 }
 
-/// All work in one generation and own everything between them.
+/// Whether all members work in one generation and own everything between them.
 bool ClusterRun::group_converged() const {
   std::vector<std::int32_t> owned;
   for (const Member* member : members_) {

@@ -61,11 +61,11 @@ void CompactedView::finish(const std::function<std::optional<KeyedRecord>(Offset
   }
   for (const auto& [key, placed] : by_key) {
     auto other = sent.find(key);
-    judge_key(placed, other == sent.end() ? kNever : other->second, clock_error_ms, report);
+    check_key(placed, other == sent.end() ? kNever : other->second, clock_error_ms, report);
   }
 }
 
-void CompactedView::judge_key(const std::vector<Placed>& placed, std::uint64_t elsewhere_sent_at,
+void CompactedView::check_key(const std::vector<Placed>& placed, std::uint64_t elsewhere_sent_at,
                               std::int64_t clock_error_ms, const Report& report) const {
   std::uint64_t later_sent_at = elsewhere_sent_at;
   bool later_gone = false;

@@ -28,7 +28,7 @@ namespace weir::sim {
 struct KeyedRecord {
   std::uint64_t key = 0;
   bool tombstone = false;
-  /// Number of records that had been sent before it, by all.
+  /// How many records all producers had sent before this one.
   std::uint64_t sent_at = 0;
   std::int64_t timestamp_ms = 0;
 };
@@ -46,7 +46,7 @@ class CompactedView {
   /// The log start went past a record that was too young to be deleted: it was gone before.
   void cut(Offset at, std::uint64_t sent, std::int64_t now_ms);
 
-  /// A final reading: everything from the start to the end, at rest.
+  /// Begins a final reading: everything from the start to the end, at rest.
   void begin_final();
   void present(Offset at);
   struct Extent {
@@ -75,16 +75,16 @@ class CompactedView {
     Offset at;
     KeyedRecord record;
   };
-  /// Of one key, in offset order.
-  void judge_key(const std::vector<Placed>& placed, std::uint64_t elsewhere_sent_at,
+  /// Checks the records of one key, which come in offset order.
+  void check_key(const std::vector<Placed>& placed, std::uint64_t elsewhere_sent_at,
                  std::int64_t clock_error_ms, const Report& report) const;
   bool is_present(Offset at) const;
 
   std::optional<std::int64_t> delete_retention_ms_;
   std::map<std::int64_t, Gap> gaps_;
-  /// Those of them that the log start went past.
+  /// The missing offsets that the log start went past.
   std::set<std::int64_t> cut_;
-  /// Of the final reading under way, or the last one.
+  /// Which offsets held a record in the current final reading, or in the last one.
   std::vector<bool> present_;
   std::optional<std::vector<bool>> before_;
   Extent extent_;

@@ -9,16 +9,16 @@ namespace weir::sim {
 
 namespace {
 
-using engine::ConsumerHeartbeatAnswer;
-using engine::GroupOutcome;
-using state::Refusal;
+using api::ConsumerHeartbeatAnswer;
+using api::Outcome;
+using api::Refusal;
 
 constexpr Duration kPause = 200ms;
-/// Half a session: so soon nobody is put out.
+/// This is half a session; no member is expired so soon.
 constexpr Duration kSurelyMember = 3s;
 
-engine::ConsumerGroupSettings settings_of(const ConsumerMemberOptions& options) {
-  engine::ConsumerGroupSettings settings;
+api::ConsumerGroupSettings settings_of(const ConsumerMemberOptions& options) {
+  api::ConsumerGroupSettings settings;
   settings.session_timeout_ms = options.member.session_ms;
   settings.assignment_interval_ms = 500;
   settings.members_max = 100;
@@ -40,8 +40,8 @@ GroupWork::Self ConsumerMember::self() const {
   return self;
 }
 
-engine::ConsumerHeartbeat ConsumerMember::heartbeat() const {
-  engine::ConsumerHeartbeat request;
+api::ConsumerHeartbeat ConsumerMember::heartbeat() const {
+  api::ConsumerHeartbeat request;
   request.group = kGroupName;
   request.member = member_;
   request.epoch = epoch_;
@@ -112,7 +112,7 @@ rt::Task<void> ConsumerMember::beat() {
   says_owned_ = false;
   if (answer->assignment) {
     target_.clear();
-    for (const state::PartitionRef& at : *answer->assignment) target_.push_back(at.partition.value);
+    for (const api::PartitionRef& at : *answer->assignment) target_.push_back(at.partition.value);
     std::ranges::sort(target_);
   }
   checker_.lives(name(), sent);
@@ -168,16 +168,16 @@ rt::Task<void> ConsumerMember::misbehave() {
 }
 
 rt::Task<void> ConsumerMember::leave(bool temporary) {
-  const engine::MemberId id = self().id;
+  const api::MemberId id = self().id;
   const bool is_member = epoch_ > 0;
   lose();
   if (!is_member) co_return;
-  Request<GroupOutcome> ask = [id, temporary,
-                               settings = settings_of(options_)](engine::ClusterEngine& engine) {
+  Request<Outcome> ask = [id, temporary,
+                          settings = settings_of(options_)](engine::ClusterEngine& engine) {
     return engine.consumer_groups().leave(id, temporary, settings,
                                           engine.loop().now() + kGroupCallMax);
   };
-  co_await work_.call<GroupOutcome>(std::move(ask), kGroupCallMax);
+  co_await work_.call<Outcome>(std::move(ask), kGroupCallMax);
 }
 
 rt::Task<void> ConsumerMember::run() {

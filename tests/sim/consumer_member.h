@@ -37,17 +37,17 @@ class ConsumerMember final : public Member {
  private:
   GroupWork::Self self() const;
   const std::string& name() const { return options_.member.name; }
-  engine::ConsumerHeartbeat heartbeat() const;
+  api::ConsumerHeartbeat heartbeat() const;
   rt::Task<void> beat();
   rt::Task<void> reconcile(std::vector<std::int32_t> target, MonoTime sent);
   rt::Task<void> let_go(std::vector<std::int32_t> lost, MonoTime sent);
   rt::Task<void> commit_some();
   rt::Task<void> misbehave();
   rt::Task<void> leave(bool temporary);
-  void refused(state::Refusal refusal);
-  /// Out of the group: everything is lost, and it joins again.
+  void refused(api::Refusal refusal);
+  /// Handles being put out of the group: the member loses everything and joins again.
   void lose();
-  /// A new process.
+  /// Starts over as a new process.
   void begin_life();
 
   Caller& caller_;
@@ -60,7 +60,7 @@ class ConsumerMember final : public Member {
   std::vector<std::int32_t> target_;
   bool says_all_ = true;
   bool says_owned_ = false;
-  /// It has what the last answer gave it.
+  /// Whether the member holds what the last answer assigned to it.
   bool settled_ = false;
   bool behaves_ = false;
   bool finishing_ = false;

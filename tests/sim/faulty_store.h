@@ -40,7 +40,6 @@ class FaultyLog final : public commitlog::CommitLog {
   rt::Task<Result<Position>> read_floor() override;
   rt::Task<Result<void>> raise_floor(Position to) override;
   rt::Task<Result<void>> remove(Position first, Position last) override;
-  std::size_t item_bytes_max() const override { return inner_.item_bytes_max(); }
   bool guards_floor() const override { return inner_.guards_floor(); }
   std::string describe() const override { return inner_.describe(); }
   rt::Task<Result<std::vector<SharedBytes>>> read_many(Position from, std::size_t count,

@@ -59,7 +59,7 @@ bool expire_unguarded(const State& state, EncodedCommand& encoded, rt::Random& r
   return replace_by(expire, encoded);
 }
 
-/// Whoever commits, it is a member of now.
+/// Makes every commit look as if a current member had sent it.
 bool commit_unguarded(const State& state, EncodedCommand& encoded) {
   if (encoded.type != CommitOffsets::kType) return false;
   auto commit = read_command<CommitOffsets>(encoded);

@@ -9,7 +9,7 @@
 namespace weir::sim {
 
 bool spoils_groups(Canary canary);
-/// `state`: before the command. True if the command was changed.
+/// Spoils a command, given the state before it. Returns true if the command was changed.
 bool spoil_group_command(Canary canary, const state::State& state, state::EncodedCommand& encoded,
                          rt::Random& random);
 

@@ -30,7 +30,7 @@ namespace weir::sim {
 struct GroupWho {
   std::string name;
   std::string member;
-  /// Or epoch.
+  /// The generation, or the epoch in the consumer protocol.
   std::int32_t generation = 0;
 };
 
@@ -41,10 +41,10 @@ class GroupChecker {
   void owns(std::int32_t generation, const std::string& member,
             const std::vector<std::int32_t>& partitions);
 
-  // What the process `name` works on. At most one process has a name.
+  // Reports that a process begins to work on a partition. At most one process has a name.
   void takes(std::int32_t partition, const GroupWho& who, MonoTime now);
   void gives_up(std::int32_t partition, const std::string& name);
-  /// A broker took this away from `name`, as from a living member.
+  /// A broker took the partition away from `name`, as from a living member.
   void taken_away(std::int32_t partition, const std::string& name);
   /// A heartbeat that was sent at `sent` was accepted.
   void lives(const std::string& name, MonoTime sent);
@@ -58,16 +58,16 @@ class GroupChecker {
   };
   Known known(std::int32_t partition) const;
   struct Fetched {
-    /// -1: nothing is committed.
+    /// The committed offset; -1 if there is none.
     std::int64_t offset = -1;
     std::int64_t output = 0;
   };
   void fetched(std::int32_t partition, Fetched found, Known before, const GroupWho& who);
   void processed(std::int32_t partition, std::int64_t position);
-  /// An acknowledged commit of `position` + 1.
+  /// Reports an acknowledged commit of `position` + 1.
   void committed(std::int32_t partition, std::int64_t position, Known before, const GroupWho& who,
                  MonoTime sent);
-  /// A commit of `position` + 1 that was not answered.
+  /// Reports a commit of `position` + 1 that was not answered.
   void unclear(std::int32_t partition, std::int64_t position, const GroupWho& who);
   void expired_alive(const std::string& who, const std::string& why);
 
@@ -77,9 +77,9 @@ class GroupChecker {
 
  private:
   struct Holder {
-    /// In which it got it.
+    /// The generation in which the holder got the partition.
     std::int32_t generation = 0;
-    /// Since when another one has it by a newer one.
+    /// Since when another member has held the partition in a newer generation.
     std::optional<MonoTime> superseded;
   };
   struct Late {
@@ -93,7 +93,7 @@ class GroupChecker {
     std::int32_t generation = 0;
     std::set<std::int64_t> acknowledged;
     std::vector<Late> late;
-    /// Processes that work on it.
+    /// The processes that work on the partition.
     std::map<std::string, Holder> holders;
   };
   Partition& at(std::int32_t partition) { return partitions_[partition]; }

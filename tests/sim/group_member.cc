@@ -10,14 +10,14 @@ namespace weir::sim {
 
 namespace {
 
-using engine::GroupOutcome;
-using state::Refusal;
+using api::Outcome;
+using api::Refusal;
 
 constexpr Duration kJoinTimeOut = 30s;
 constexpr Duration kPause = 200ms;
 constexpr std::int16_t kEmbeddedVersion = 1;
 
-/// Of an eager consumer: it has given up everything before it joins.
+/// Makes the subscription of an eager consumer, which gives up everything before it joins.
 SharedBytes subscription_to(const std::string& topic) {
   wire::ConsumerProtocolSubscription subscription;
   subscription.topics = {topic};
@@ -31,8 +31,8 @@ SharedBytes subscription_to(const std::string& topic) {
 
 }  // namespace
 
-engine::MemberId GroupMember::self() const {
-  engine::MemberId id{kGroupName, member_, std::nullopt, generation_};
+api::MemberId GroupMember::self() const {
+  api::MemberId id{kGroupName, member_, std::nullopt, generation_};
   if (options_.is_static) id.instance = options_.name;
   return id;
 }
@@ -59,9 +59,10 @@ bool GroupMember::survive(Refusal refusal) {
 
 /// Round robin over the members by their ids.
 std::vector<std::pair<std::string, SharedBytes>> GroupMember::assign(
-    const std::vector<engine::JoinedMember>& members) const {
+    const std::vector<api::JoinedMember>& members) const {
   std::vector<std::string> ids;
-  for (const engine::JoinedMember& member : members) ids.push_back(member.id);
+  ids.reserve(members.size());
+  for (const api::JoinedMember& member : members) ids.push_back(member.id);
   std::ranges::sort(ids);
   std::vector<std::pair<std::string, SharedBytes>> out;
   for (std::size_t i = 0; i < ids.size(); ++i) {
@@ -73,8 +74,8 @@ std::vector<std::pair<std::string, SharedBytes>> GroupMember::assign(
   return out;
 }
 
-engine::JoinRequest GroupMember::join_request() {
-  engine::JoinRequest request;
+api::JoinRequest GroupMember::join_request() {
+  api::JoinRequest request;
   request.group = kGroupName;
   request.member = member_;
   request.new_member = options_.name + "-" + std::to_string(++lives_);
@@ -92,10 +93,10 @@ engine::JoinRequest GroupMember::join_request() {
 }
 
 rt::Task<bool> GroupMember::join() {
-  Request<engine::JoinAnswer> ask = [request = join_request()](engine::ClusterEngine& engine) {
+  Request<api::JoinAnswer> ask = [request = join_request()](engine::ClusterEngine& engine) {
     return engine.groups().join(request, engine.loop().now() + kJoinTimeOut, nullptr);
   };
-  auto answer = co_await work_.call<engine::JoinAnswer>(std::move(ask), kJoinTimeOut);
+  auto answer = co_await work_.call<api::JoinAnswer>(std::move(ask), kJoinTimeOut);
   if (!answer || answer->failure) co_return false;
   if (answer->refusal != Refusal::none) {
     survive(answer->refusal);
@@ -107,15 +108,15 @@ rt::Task<bool> GroupMember::join() {
   co_return co_await sync(*answer);
 }
 
-rt::Task<bool> GroupMember::sync(const engine::JoinAnswer& joined) {
-  engine::SyncRequest request;
+rt::Task<bool> GroupMember::sync(const api::JoinAnswer& joined) {
+  api::SyncRequest request;
   request.from = self();
   if (joined.leader == member_ && !joined.skip_assignment)
     request.assignments = assign(joined.members);
-  Request<engine::SyncAnswer> ask = [request](engine::ClusterEngine& engine) {
+  Request<api::SyncAnswer> ask = [request](engine::ClusterEngine& engine) {
     return engine.groups().sync(request, engine.loop().now() + kJoinTimeOut, nullptr);
   };
-  auto answer = co_await work_.call<engine::SyncAnswer>(std::move(ask), kJoinTimeOut);
+  auto answer = co_await work_.call<api::SyncAnswer>(std::move(ask), kJoinTimeOut);
   if (!answer || answer->failure) co_return false;
   if (answer->refusal != Refusal::none) {
     survive(answer->refusal);
@@ -131,11 +132,11 @@ rt::Task<bool> GroupMember::sync(const engine::JoinAnswer& joined) {
 }
 
 rt::Task<bool> GroupMember::beat() {
-  Request<GroupOutcome> ask = [id = self()](engine::ClusterEngine& engine) {
+  Request<Outcome> ask = [id = self()](engine::ClusterEngine& engine) {
     return engine.groups().heartbeat(id, engine.loop().now() + kGroupCallMax);
   };
   const MonoTime sent = caller_.loop().now();
-  auto answer = co_await work_.call<GroupOutcome>(std::move(ask), kGroupCallMax);
+  auto answer = co_await work_.call<Outcome>(std::move(ask), kGroupCallMax);
   if (!answer || answer->failure) co_return true;
   if (answer->refusal == Refusal::none) {
     checker_.lives(options_.name, sent);
@@ -201,11 +202,11 @@ rt::Task<void> GroupMember::misbehave() {
 rt::Task<void> GroupMember::leave() {
   work_.give_up_all();
   if (member_.empty()) co_return;
-  engine::LeavingId id{member_, self().instance};
-  Request<std::vector<GroupOutcome>> ask = [id](engine::ClusterEngine& engine) {
+  api::LeavingId id{member_, self().instance};
+  Request<std::vector<Outcome>> ask = [id](engine::ClusterEngine& engine) {
     return engine.groups().leave(kGroupName, {id}, engine.loop().now() + kGroupCallMax);
   };
-  co_await work_.call<std::vector<GroupOutcome>>(std::move(ask), kGroupCallMax);
+  co_await work_.call<std::vector<Outcome>>(std::move(ask), kGroupCallMax);
   forget();
 }
 

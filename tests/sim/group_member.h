@@ -30,20 +30,20 @@ class GroupMember final : public Member {
 
  private:
   rt::Task<bool> join();
-  rt::Task<bool> sync(const engine::JoinAnswer& joined);
+  rt::Task<bool> sync(const api::JoinAnswer& joined);
   rt::Task<void> work();
   rt::Task<void> misbehave();
   rt::Task<bool> beat();
   rt::Task<bool> commit(std::int32_t partition);
   rt::Task<void> leave();
-  /// What a refusal means for its life. True: it may go on as the same member.
-  bool survive(state::Refusal refusal);
+  /// Reacts to a refusal. Returns true if the consumer may go on as the same member.
+  bool survive(api::Refusal refusal);
   void forget();
   std::string who() const { return options_.name + " (" + member_ + ")"; }
-  engine::MemberId self() const;
-  engine::JoinRequest join_request();
+  api::MemberId self() const;
+  api::JoinRequest join_request();
   std::vector<std::pair<std::string, SharedBytes>> assign(
-      const std::vector<engine::JoinedMember>& members) const;
+      const std::vector<api::JoinedMember>& members) const;
 
   Caller& caller_;
   GroupChecker& checker_;
@@ -57,7 +57,7 @@ class GroupMember final : public Member {
   std::optional<MonoTime> alive_since_;
   std::optional<MonoTime> committed_at_;
   std::pair<std::size_t, std::uint64_t> committed_by_;
-  /// Heartbeats alone until then.
+  /// Until this time the member sends only heartbeats.
   MonoTime quiet_until_{};
   bool working_ = false;
   bool behaves_ = false;

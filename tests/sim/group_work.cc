@@ -5,34 +5,34 @@
 
 namespace weir::sim {
 
-using engine::GroupOutcome;
-using state::Refusal;
+using api::Outcome;
+using api::Refusal;
 
 namespace {
 
-/// -1 if it is no number.
+/// Parses a number; returns -1 if the text is not one.
 std::int64_t number_of(const std::string& text) {
   std::int64_t number = -1;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 
-rt::Task<engine::FetchedOffsets> read_committed(engine::ClusterEngine& engine,
-                                                engine::OffsetsQuery query) {
+rt::Task<api::FetchedOffsets> read_committed(engine::ClusterEngine& engine,
+                                             api::OffsetsQuery query) {
   auto proved = co_await engine.barrier(engine.loop().now() + kGroupCallMax);
   if (!proved) {
-    engine::FetchedOffsets out;
+    api::FetchedOffsets out;
     out.failure = proved.error();
     co_return out;
   }
-  co_return engine.groups().read_offsets(query);
+  co_return engine.offsets().read_offsets(query);
 }
 
 }  // namespace
 
 rt::Task<bool> GroupWork::take(Self self, std::vector<std::int32_t> partitions) {
   std::vector<GroupChecker::Known> before;
-  engine::OffsetsQuery query{kGroupName, std::nullopt, -1, std::vector<state::PartitionRef>()};
+  api::OffsetsQuery query{kGroupName, std::nullopt, -1, std::vector<api::PartitionRef>()};
   if (self.reads_as_member) {
     query.member = self.id.member;
     query.member_epoch = self.id.generation;
@@ -41,16 +41,16 @@ rt::Task<bool> GroupWork::take(Self self, std::vector<std::int32_t> partitions) 
     before.push_back(checker_.known(p));
     query.partitions->push_back({options_.topic, PartitionIndex(p)});
   }
-  Request<engine::FetchedOffsets> ask = [query](engine::ClusterEngine& engine) {
+  Request<api::FetchedOffsets> ask = [query](engine::ClusterEngine& engine) {
     return read_committed(engine, query);
   };
-  auto answer = co_await call<engine::FetchedOffsets>(std::move(ask), kGroupCallMax);
+  auto answer = co_await call<api::FetchedOffsets>(std::move(ask), kGroupCallMax);
   if (!answer || !answer->ok()) {
     if (answer) trouble_ = std::string(to_string(answer->refusal));
     co_return false;
   }
   for (std::size_t i = 0; i < partitions.size(); ++i) {
-    const engine::CommittedOffset& found = answer->offsets.at(i);
+    const api::CommittedOffset& found = answer->offsets.at(i);
     const std::int64_t output = found.offset < 0 ? 0 : number_of(found.metadata);
     checker_.fetched(partitions[i], {found.offset, output}, before[i], who(self));
     checker_.takes(partitions[i], who(self), caller_.loop().now());
@@ -73,14 +73,14 @@ rt::Task<GroupWork::Committed> GroupWork::commit(Self self, std::int32_t partiti
   const Progress progress = progress_[partition];
   checker_.processed(partition, progress.position);
   const GroupChecker::Known before = checker_.known(partition);
-  std::vector<engine::OffsetToCommit> offsets = {{{options_.topic, PartitionIndex(partition)},
-                                                  progress.position + 1,
-                                                  -1,
-                                                  std::to_string(progress.output + 1)}};
-  Request<std::vector<GroupOutcome>> ask = [id = self.id, offsets](engine::ClusterEngine& engine) {
-    return engine.groups().commit_offsets(id, offsets, engine.loop().now() + kGroupCallMax);
+  std::vector<api::OffsetToCommit> offsets = {{{options_.topic, PartitionIndex(partition)},
+                                               progress.position + 1,
+                                               -1,
+                                               std::to_string(progress.output + 1)}};
+  Request<std::vector<Outcome>> ask = [id = self.id, offsets](engine::ClusterEngine& engine) {
+    return engine.offsets().commit_offsets(id, offsets, engine.loop().now() + kGroupCallMax);
   };
-  auto answer = co_await call<std::vector<GroupOutcome>>(std::move(ask), kGroupCallMax);
+  auto answer = co_await call<std::vector<Outcome>>(std::move(ask), kGroupCallMax);
   if (!answer || answer->front().failure) {
     checker_.unclear(partition, progress.position, who(self));
     co_return committed;

@@ -37,7 +37,7 @@ class Member : public Client {
  public:
   /// No more stalls and deaths from now on.
   virtual void behave() = 0;
-  /// The generation or epoch that it works in, or -1; and what it has.
+  /// These give the member's generation or epoch (or -1), and the partitions that it owns.
   virtual std::int32_t generation() const = 0;
   virtual const std::vector<std::int32_t>& owned() const = 0;
 };
@@ -49,7 +49,7 @@ class GroupWork {
 
   /// Who asks: as the broker is told, and as the checker knows it.
   struct Self {
-    engine::MemberId id;
+    api::MemberId id;
     /// Reads of offsets name the member and its epoch.
     bool reads_as_member = false;
   };
@@ -65,7 +65,8 @@ class GroupWork {
     co_return answer;
   }
 
-  /// Reads where the group was in them, and has them from then on. False: nothing happened.
+  /// Reads the group's offsets for these partitions and takes them over. Returns false if nothing
+  /// happened.
   rt::Task<bool> take(Self self, std::vector<std::int32_t> partitions);
   void give_up(const std::vector<std::int32_t>& partitions);
   void give_up_all() { give_up(std::vector<std::int32_t>(owned_)); }
@@ -73,8 +74,8 @@ class GroupWork {
 
   struct Committed {
     bool acknowledged = false;
-    /// None, and not acknowledged: whether it lands is open.
-    state::Refusal refusal = state::Refusal::none;
+    /// A commit that is neither refused nor acknowledged may still land.
+    api::Refusal refusal = api::Refusal::none;
     MonoTime sent;
   };
   /// Processes the next position of the partition, and commits it.

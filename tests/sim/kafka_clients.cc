@@ -31,7 +31,8 @@ rt::Task<void> KafkaWriter::run() {
 }
 
 rt::Task<void> KafkaWriter::session() {
-  stream_ = parts_.checker.add_stream(options_.at, options_.idempotent);
+  stream_ = parts_.checker.add_stream(options_.at,
+                                      options_.idempotent ? Retries::idempotent : Retries::plain);
   next_number_ = settled_ = 0;
   client::ProducerOptions options;
   options.idempotent = options_.idempotent;
@@ -135,7 +136,7 @@ rt::Task<void> KafkaReader::ask_offsets(client::Consumer& consumer, client::Topi
   consumer.assign(at, *start);
 }
 
-rt::Task<void> KafkaReader::look_again(client::Consumer& consumer) {
+rt::Task<void> KafkaReader::refresh_partitions(client::Consumer& consumer) {
   assign_all(consumer);
   std::vector<std::pair<client::TopicPartition, PartitionRef>> all(refs_.begin(), refs_.end());
   for (auto& [at, ref] : all) {
@@ -152,7 +153,7 @@ rt::Task<void> KafkaReader::run() {
   rt::Random& random = parts_.node.random();
   while (!finishing_) {
     assign_all(consumer);
-    if (random.below(80) == 0) co_await look_again(consumer);
+    if (random.below(80) == 0) co_await refresh_partitions(consumer);
     if (random.below(100) == 0)
       for (auto& [at, position] : positions_) {
         position = Offset(static_cast<std::int64_t>(
@@ -167,7 +168,7 @@ rt::Task<void> KafkaReader::run() {
     if (fetched.error().is(ErrorCode::corrupt))
       parts_.checker.report(Violation::corrupt, name_ + ": " + weir::describe(fetched.error()));
     co_await rt::sleep_for(parts_.node.loop(), kPause);
-    if (fetched.error().is(ErrorCode::not_found)) co_await look_again(consumer);
+    if (fetched.error().is(ErrorCode::not_found)) co_await refresh_partitions(consumer);
   }
   cluster_.shut();
   co_await cluster_.close();

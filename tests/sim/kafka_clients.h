@@ -50,7 +50,7 @@ class KafkaWriter final : public Client, private client::DeliveryListener {
 
  private:
   bool gone() const { return !parts_.topics.is_live(options_.at.topic); }
-  /// One producer, until it fails or we finish.
+  /// Runs one producer, until it fails or we finish.
   rt::Task<void> session();
   rt::Task<Result<void>> send_burst(client::Producer& producer);
   void on_delivery(const Delivery& delivery) override;
@@ -77,7 +77,7 @@ class KafkaReader final : public Client {
 
  private:
   void assign_all(client::Consumer& consumer);
-  rt::Task<void> look_again(client::Consumer& consumer);
+  rt::Task<void> refresh_partitions(client::Consumer& consumer);
   rt::Task<void> ask_offsets(client::Consumer& consumer, client::TopicPartition at,
                              PartitionRef ref);
   void take(const client::Fetched& fetched);

@@ -4,15 +4,11 @@
 #include <set>
 
 #include "engine/segment/segment.h"
+#include "tests/sim/draw.h"
 
 namespace weir::sim {
 
 namespace {
-
-template <class T>
-T pick(rt::Random& random, std::initializer_list<T> choices) {
-  return choices.begin()[random.below(choices.size())];
-}
 
 constexpr Duration kBarrierMax = 4s;
 
@@ -32,16 +28,16 @@ struct Policy {
   bool compacts = false;
   bool removes = true;
 };
-Policy policy_of(const state::TopicInfo& topic) {
-  const std::string* text = state::find_config(topic.configs, "cleanup.policy");
+Policy policy_of(const api::TopicInfo& topic) {
+  const std::string* text = api::find_config(topic.configs, "cleanup.policy");
   if (!text) return {};
   return {text->find("compact") != std::string::npos, text->find("delete") != std::string::npos};
 }
 
 /// Every partition, by name of topic.
-std::vector<state::PartitionRef> all_partitions(const state::State& state) {
-  std::vector<state::PartitionRef> found;
-  state.visit_topics("", [&](const state::TopicInfo& topic) {
+std::vector<api::PartitionRef> all_partitions(const state::State& state) {
+  std::vector<api::PartitionRef> found;
+  state.visit_topics("", [&](const api::TopicInfo& topic) {
     for (std::int32_t p = 0; p < topic.partitions; ++p)
       found.push_back({topic.id, PartitionIndex(p)});
     return true;
@@ -91,13 +87,13 @@ rt::Task<std::vector<Finding>> audit_storage(engine::ClusterEngine& engine,
   }
   const state::State& state = engine.follower().state();
   std::set<std::string> referenced;
-  for (const state::PartitionRef& at : all_partitions(state)) {
+  for (const api::PartitionRef& at : all_partitions(state)) {
     state.visit_spans(at, Offset(0), [&](const state::SpanInfo& span) {
       if (!span.object.is_inline) referenced.insert(engine::segment_name(span.object));
       return true;
     });
     auto rule = retention.find(at.topic);
-    std::optional<state::PartitionInfo> info = state.partition(at);
+    std::optional<api::PartitionInfo> info = state.partition(at);
     if (rule == retention.end() || !info) continue;
     Policy policy = policy_of(*state.topic(at.topic));
     if (policy.compacts && info->compacted_to < info->end && info->start != info->end)

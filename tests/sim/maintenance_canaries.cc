@@ -2,8 +2,8 @@
 
 #include <cstdio>
 
-#include "engine/maintenance/inventory.h"
 #include "engine/log/proposer.h"
+#include "engine/maintenance/inventory.h"
 #include "serial/reader.h"
 #include "tests/sim/remote.h"
 
@@ -14,7 +14,7 @@ namespace {
 /// True if a run could be stretched.
 bool stretch(const state::State& state, state::command::ReplaceSpans& command) {
   for (auto& run : command.runs) {
-    state::PartitionRef at{run.topic_id, PartitionIndex(run.partition)};
+    api::PartitionRef at{run.topic_id, PartitionIndex(run.partition)};
     std::optional<state::SpanInfo> next;
     state.visit_spans(at, Offset(run.end_offset), [&](const state::SpanInfo& span) {
       next = span;
@@ -97,8 +97,8 @@ void collect_carelessly(const state::State& state, objstore::MemoryStore& store)
   auto page = complete(store.list("data/", ""));
   std::vector<std::string> orphans;
   for (const objstore::ObjectInfo& object : page->objects) {
-    auto name = engine::audit::identify(object.name);
-    if (name.kind == engine::audit::ObjectKind::segment &&
+    auto name = engine::identify(object.name);
+    if (name.kind == engine::ObjectKind::segment &&
         !state.segment_live_bytes(name.position, name.writer, name.counter))
       orphans.push_back(object.name);
   }

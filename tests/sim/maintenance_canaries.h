@@ -2,10 +2,10 @@
 // and in the store beside it.
 #pragma once
 
+#include "api/topic_configs.h"
 #include "commitlog/commit_log.h"
 #include "commitlog/forwarding_log_for_test.h"
 #include "engine/cluster_engine.h"
-#include "engine/maintenance/topic_rules.h"
 #include "objstore/memory_store.h"
 #include "rt/random.h"
 #include "state/commands/replace_spans.h"
@@ -35,7 +35,7 @@ class SpoiledReplaceLog final : public commitlog::ForwardingLog {
  public:
   SpoiledReplaceLog(commitlog::CommitLog& inner, Canary canary)
       : ForwardingLog(inner), canary_(canary) {}
-  /// Once it exists; its state is the one that the next entry will be folded into.
+  /// Sets the engine once it exists; the next entry will be folded into its state.
   void set_engine(engine::ClusterEngine* engine) { engine_ = engine; }
 
   rt::Task<Result<commitlog::CreateOutcome>> create(Position at, BytesChain entry) override;
@@ -49,16 +49,16 @@ class SpoiledReplaceLog final : public commitlog::ForwardingLog {
 };
 
 /// Topic configs of a broker that knows no delete.retention.ms.
-class HastyConfigs final : public engine::TopicConfigs {
+class HastyConfigs final : public api::TopicConfigs {
  public:
-  std::optional<std::string> value(const state::Catalog& catalog, const state::TopicInfo& topic,
+  std::optional<std::string> value(const api::Catalog& catalog, const api::TopicInfo& topic,
                                    std::string_view name) const override {
     if (name == "delete.retention.ms") return "0";
     return own_.value(catalog, topic, name);
   }
 
  private:
-  engine::OwnTopicConfigs own_;
+  api::OwnTopicConfigs own_;
 };
 
 /// Deletes whatever `state` does not know, however young it is.

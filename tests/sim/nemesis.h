@@ -18,8 +18,10 @@ class Nemesis {
   /// Hosts of clients that reach brokers over the simulated network.
   void add_client_host(std::string host) { client_hosts_.push_back(std::move(host)); }
 
-  /// The next fault. Returns how long to wait before the next one.
+  /// Injects the next fault. Returns how long to wait before the next one.
   Duration strike();
+  /// Like `strike`, with faults that outlast real deadlines and sessions.
+  Duration strike_slowly();
   /// Mends everything: brokers run, nothing is cut, the weather is fair.
   void mend();
   std::uint64_t faults() const { return faults_; }
@@ -29,7 +31,8 @@ class Nemesis {
   void note(const char* what, std::uint64_t value = 0);
   void kill_one();
   void kill_all();
-  void pause_one();
+  void pause_one(Duration time_max);
+  void restart_first();
   void stop_one();
   void power_loss();
   void partition();
@@ -37,11 +40,12 @@ class Nemesis {
   void bad_network();
   void clock_jump();
   void bad_weather();
+  void long_bad_weather();
   void bad_disk();
   void full_disk();
-  /// Starts it, unless it runs by then.
+  /// Starts the broker after a delay, unless it runs by then.
   void start_later(std::size_t broker, Duration after);
-  Duration between(Duration min, Duration max);
+  void clear_weather_after(Duration time);
 
   Cluster& cluster_;
   rt::Random& random_;

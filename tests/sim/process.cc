@@ -5,13 +5,21 @@
 #include "broker/handlers/handlers.h"
 #include "broker/server_options.h"
 #include "commitlog/object_log.h"
+#include "rt/sim/disk.h"
 #include "rt/sim/network.h"
+#include "tests/sim/limits.h"
 
 namespace weir::sim {
 
 namespace {
 constexpr Duration kStartMax = 15s;
 constexpr const char* kRoot = "/srv/weir";
+constexpr Duration kStartPause = 500ms;
+
+bool may_pass(const Error& error) {
+  return error.is(ErrorCode::unavailable) || error.is(ErrorCode::timed_out) ||
+         error.is(ErrorCode::unknown_outcome) || error.is(ErrorCode::out_of_space);
+}
 }  // namespace
 
 void SimLogger::write(LogLevel level, std::string_view event,
@@ -25,21 +33,20 @@ void SimLogger::write(LogLevel level, std::string_view event,
 BrokerProcess::BrokerProcess(rt::sim::SimNode& node, Shared shared, const ClusterOptions& options,
                              engine::Options engine_options)
     : node_(node),
+      shared_(shared),
       options_(options),
       engine_options_(std::move(engine_options)),
       logger_(node, options.verbose),
       cache_pool_("cache", options.cache_bytes),
       memory_(64u << 20, node.loop()),
-      peers_(node.loop(), node.network()) {
-  if (options_.backend != Backend::files) open_memory(shared);
-}
+      peers_(node.loop(), node.network()) {}
 
-void BrokerProcess::open_memory(Shared shared) {
-  store_ = std::make_unique<FaultyStore>(shared.store, node_, shared.weather);
+void BrokerProcess::open_memory() {
+  store_ = std::make_unique<FaultyStore>(shared_.store, node_, shared_.weather);
   if (options_.backend == Backend::object_log)
     log_ = std::make_unique<commitlog::ObjectLog>(*store_, node_.random());
   else
-    log_ = std::make_unique<FaultyLog>(shared.log, node_, shared.weather);
+    log_ = std::make_unique<FaultyLog>(shared_.log, node_, shared_.weather);
 }
 
 commitlog::CommitLog& BrokerProcess::log_of_engine() {
@@ -74,32 +81,65 @@ Result<void> BrokerProcess::open_files() {
   return {};
 }
 
+rt::Task<Result<void>> BrokerProcess::open_s3() {
+  s3_ = std::make_unique<S3Storage>(S3Storage::Parts{.bucket = shared_.bucket,
+                                                     .node = node_,
+                                                     .weather = shared_.weather,
+                                                     .metrics = metrics_,
+                                                     .checker = shared_.checker});
+  log_ = std::make_unique<commitlog::ObjectLog>(store(), node_.random());
+  return s3_->probe();
+}
+
+void BrokerProcess::watch_room() {
+  const std::uint64_t free = node_.world().disk(Cluster::kMachine).free_bytes();
+  const std::size_t sharers = std::max<std::size_t>(1, engine_->catalog().brokers().size());
+  engine_->note_room((free - std::min(free, kDiskReserveBytes)) / sharers);
+  engine_->maintenance().note_space({.free_bytes = free, .reserve_bytes = kDiskReserveBytes});
+  node_.world().after(kRoomInterval, &node_, [this] { watch_room(); });
+}
+
 rt::Task<void> BrokerProcess::run() {
-  if (options_.backend == Backend::files) {
-    auto opened = open_files();
-    if (!opened) {
-      logger_.warn("start_failed", {{"error", describe(opened.error())}});
-      failed_ = true;
-      co_return;
-    }
+  const Result<void> started = co_await start();
+  serving_ = started.has_value();
+  if (started) co_return;
+  logger_.warn("start_failed", {{"error", describe(started.error())}});
+  failure_ = started.error();
+}
+
+rt::Task<Result<void>> BrokerProcess::start() {
+  switch (options_.backend) {
+    case Backend::files: WEIR_CO_TRY(open_files()); break;
+    case Backend::s3: WEIR_CO_TRY(co_await open_s3()); break;
+    case Backend::memory_log:
+    case Backend::object_log: open_memory(); break;
   }
+  maintenance_store_ = std::make_unique<SnapshotCheck>(
+      s3_ ? s3_->stack().of(objstore::RequestClass::maintenance) : store(), shared_.checker);
   bool hasty = options_.canary == Canary::tombstone_dropped;
-  engine::ClusterEngine::Parts parts{
-      node_.loop(),    node_.random(), *store_,
-      log_of_engine(), cache_pool_,    witness_.get(),
-      logger_,         metrics_,       hasty ? &hasty_configs_ : nullptr};
+  engine::ClusterEngine::Parts parts{.loop = node_.loop(),
+                                     .random = node_.random(),
+                                     .store = store(),
+                                     .log = log_of_engine(),
+                                     .cache_pool = cache_pool_,
+                                     .witness = witness_.get(),
+                                     .logger = logger_,
+                                     .metrics = metrics_,
+                                     .topic_configs = hasty ? &hasty_configs_ : nullptr};
+  parts.maintenance_store = maintenance_store_.get();
   parts.workers = &node_.workers();
   if (options_.servers && !witness_) parts.peers = &peers_;
   engine_ = std::make_unique<engine::ClusterEngine>(parts, engine_options_);
   if (spoiled_log_) spoiled_log_->set_engine(engine_.get());
-  auto started = co_await engine_->start(node_.loop().now() + kStartMax);
-  if (started && options_.servers) started = start_server();
-  if (started) {
-    serving_ = true;
-    co_return;
+  if (options_.backend == Backend::files) watch_room();
+  Result<void> started = co_await engine_->start(node_.loop().now() + kStartMax);
+  while (!started && may_pass(started.error())) {
+    logger_.warn("start_delayed", {{"error", describe(started.error())}});
+    co_await rt::sleep_for(node_.loop(), kStartPause);
+    started = co_await engine_->start(node_.loop().now() + kStartMax);
   }
-  logger_.warn("start_failed", {{"error", describe(started.error())}});
-  failed_ = true;
+  if (!started) co_return started;
+  co_return options_.servers ? start_server() : Result<void>();
 }
 
 Result<void> BrokerProcess::start_server() {
@@ -127,6 +167,7 @@ rt::Task<void> BrokerProcess::stop(MonoTime deadline) {
   co_await engine_->stop(deadline);
   co_await peers_.join();
   if (witness_) co_await witness_->withdraw();
+  if (s3_) co_await s3_->stack().stop();
   stopped_ = true;
 }
 

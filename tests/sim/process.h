@@ -18,6 +18,8 @@
 #include "tests/sim/cluster.h"
 #include "tests/sim/faulty_store.h"
 #include "tests/sim/maintenance_canaries.h"
+#include "tests/sim/s3_storage.h"
+#include "tests/sim/snapshot_check.h"
 
 namespace weir::sim {
 
@@ -38,26 +40,34 @@ class BrokerProcess {
   struct Shared {
     objstore::ObjectStore& store;
     commitlog::CommitLog& log;
+    S3Bucket& bucket;
     const Weather& weather;
+    Checker& checker;
   };
   BrokerProcess(rt::sim::SimNode& node, Shared shared, const ClusterOptions& options,
                 engine::Options engine_options);
 
-  /// Opens the storage and starts the engine. Afterwards `serving` or `failed`.
+  /// Opens the storage and starts the engine. Afterwards `serving` or `failure` gives the outcome.
   rt::Task<void> run();
   rt::Task<void> stop(MonoTime deadline);
   engine::ClusterEngine* engine() { return engine_.get(); }
   bool serving() const { return serving_; }
-  bool failed() const { return failed_; }
+  const std::optional<Error>& failure() const { return failure_; }
   bool stopped() const { return stopped_; }
 
  private:
   Result<void> open_files();
   Result<void> start_server();
-  void open_memory(Shared shared);
+  void open_memory();
+  rt::Task<Result<void>> open_s3();
+  rt::Task<Result<void>> start();
+  /// Tells the engine how much room the disk has, now and from now on.
+  void watch_room();
+  objstore::ObjectStore& store() { return s3_ ? s3_->stack().by_verb() : *store_; }
   commitlog::CommitLog& log_of_engine();
 
   rt::sim::SimNode& node_;
+  Shared shared_;
   ClusterOptions options_;
   engine::Options engine_options_;
   SimLogger logger_;
@@ -67,9 +77,12 @@ class BrokerProcess {
   broker::config::StaticValues kafka_;
   std::unique_ptr<objstore::FileTree> tree_;
   std::unique_ptr<commitlog::FileLogDirectory> directory_;
+  /// A process has either `s3_` or `store_`.
+  std::unique_ptr<S3Storage> s3_;
   std::unique_ptr<objstore::ObjectStore> store_;
+  std::unique_ptr<SnapshotCheck> maintenance_store_;
   std::unique_ptr<commitlog::CommitLog> log_;
-  /// Around `log_`, with a canary of maintenance.
+  /// These wrap `log_` if a canary of maintenance is planted.
   std::unique_ptr<EarlyTruncationLog> early_log_;
   std::unique_ptr<SpoiledReplaceLog> spoiled_log_;
   std::unique_ptr<engine::LockFileWitness> witness_;
@@ -79,7 +92,7 @@ class BrokerProcess {
   std::unique_ptr<broker::Broker> broker_;
   std::unique_ptr<broker::Server> server_;
   bool serving_ = false;
-  bool failed_ = false;
+  std::optional<Error> failure_;
   bool stopped_ = false;
 };
 

@@ -10,9 +10,9 @@ namespace {
 
 constexpr Duration kTimeOut = 4s;
 constexpr Duration kPause = 100ms;
-using Fetched = std::vector<engine::FetchedPartition>;
+using Fetched = std::vector<api::FetchedPartition>;
 
-Request<Fetched> fetch_request(std::vector<engine::FetchItem> items, engine::FetchOptions options,
+Request<Fetched> fetch_request(std::vector<api::FetchItem> items, api::FetchOptions options,
                                Duration wait) {
   return [items = std::move(items), options, wait](engine::ClusterEngine& engine) mutable {
     options.deadline = engine.loop().now() + wait;
@@ -20,8 +20,8 @@ Request<Fetched> fetch_request(std::vector<engine::FetchItem> items, engine::Fet
   };
 }
 
-/// Tells the checker of one answer. The offset behind it, or -1.
-Offset tell(Caller& caller, Checker::Poll poll, const engine::FetchedPartition& answer) {
+/// Tells the checker of one answer. Returns the offset behind it, or -1.
+Offset report_poll(Caller& caller, Checker::Poll poll, const api::FetchedPartition& answer) {
   Checker& checker = caller.cluster().checker();
   std::string why;
   poll.next = poll.asked;
@@ -31,6 +31,8 @@ Offset tell(Caller& caller, Checker::Poll poll, const engine::FetchedPartition& 
     return Offset(-1);
   }
   checker.polled(poll);
+  for (const SeenBatch& batch : batches_of(answer.records))
+    checker.batch_seen(poll.at, batch, poll.reader);
   return poll.next;
 }
 
@@ -39,6 +41,22 @@ void tell_failure(Checker& checker, const std::string& reader, PartitionRef at, 
   if (failure.is(ErrorCode::corrupt))
     checker.report(Violation::corrupt, reader + ": offset " + std::to_string(asked.value) + " of " +
                                            at.topic.hex() + ": " + describe(failure));
+}
+
+/// The time of a batch's first record leads to that record, or to an earlier one.
+rt::Task<void> find_by_time(Caller& caller, std::size_t broker, PartitionRef at, SeenBatch batch) {
+  using Answers = std::vector<api::TimestampAnswer>;
+  Request<Answers> request = [at, batch](engine::ClusterEngine& engine) {
+    return engine.find_timestamps({{at, batch.base_timestamp_ms}}, engine.loop().now() + kTimeOut);
+  };
+  auto answer = co_await caller.call<Answers>(broker, std::move(request), kTimeOut);
+  Checker& checker = caller.cluster().checker();
+  if (!answer || !answer->front().ok() || batch.base < checker.known(at).start_max) co_return;
+  const Offset found = answer->front().offset;
+  if (found.value < 0 || found > batch.base)
+    checker.report(Violation::wrong_time, at.topic.hex() + ": the time of offset " +
+                                              std::to_string(batch.base.value) + " leads to " +
+                                              std::to_string(found.value));
 }
 
 }  // namespace
@@ -68,6 +86,7 @@ rt::Task<void> Reader::run() {
   while (!finishing_) {
     wander();
     co_await poll();
+    co_await caller_.rest();
   }
   done_ = true;
 }
@@ -77,12 +96,12 @@ rt::Task<void> Reader::poll() {
   rt::Random& random = caller_.random();
   Items items = choose_items();
   std::vector<Checker::Known> before;
-  for (const engine::FetchItem& item : items) before.push_back(checker.known(item.at));
+  for (const api::FetchItem& item : items) before.push_back(checker.known(item.at));
   if (items.empty()) {
     co_await rt::sleep_for(caller_.loop(), kPause);
     co_return;
   }
-  engine::FetchOptions options;
+  api::FetchOptions options;
   options.bytes_min = random.below(4) == 0 ? 1 : narrow<std::uint32_t>(random.below(3'000));
   options.bytes_max = narrow<std::uint32_t>(1'000 + random.below(60'000));
   Duration wait = Duration(1ms) * static_cast<std::int64_t>(random.below(800));
@@ -95,8 +114,8 @@ rt::Task<void> Reader::poll() {
   }
   std::string who = name_ + " on b" + std::to_string(broker_ + 1);
   for (std::size_t i = 0; i < items.size(); ++i) {
-    engine::FetchedPartition& answer = (*answers)[i];
-    const engine::FetchItem& item = items[i];
+    api::FetchedPartition& answer = (*answers)[i];
+    const api::FetchItem& item = items[i];
     if (!topics_.is_live(item.at.topic)) continue;
     // Elsewhere the checker would call it a hole.
     CanaryAnswers& answers_of_canary = caller_.cluster().answers();
@@ -105,41 +124,42 @@ rt::Task<void> Reader::poll() {
     answers_of_canary.remember(item.at, answer);
     if (answer.failure) {
       tell_failure(checker, who, item.at, item.offset, *answer.failure);
-    } else if (answer.refusal == state::Refusal::offset_out_of_range) {
+    } else if (answer.refusal == api::Refusal::offset_out_of_range) {
       checker.refused_range(item.at, item.offset, before[i], who);
       positions_[item.at] = answer.info.start;
-    } else if (answer.refusal != state::Refusal::none) {
+    } else if (answer.refusal != api::Refusal::none) {
       checker.refused_topic(item.at, who);
     } else {
-      Offset next = tell(
+      Offset next = report_poll(
           caller_, {.reader = who, .at = item.at, .asked = item.offset, .records = {}}, answer);
       if (next.value >= 0) positions_[item.at] = next;
     }
   }
 }
 
-rt::Task<Look> look_at(engine::ClusterEngine& engine, PartitionRef at, Duration time_out) {
-  Look look;
-  look.proved = co_await engine.barrier(engine.loop().now() + time_out);
-  look.topic_known = engine.catalog().topic(at.topic) != nullptr;
-  look.partition = engine.catalog().partition(at);
-  for (const state::BrokerInfo& broker : engine.catalog().brokers())
-    look.brokers.push_back(broker.node_id);
-  look.folded = engine.status().folded;
-  co_return look;
+rt::Task<BrokerView> view_after_barrier(engine::ClusterEngine& engine, PartitionRef at,
+                                        Duration time_out) {
+  BrokerView view;
+  view.proved = co_await engine.barrier(engine.loop().now() + time_out);
+  view.topic_known = engine.catalog().topic(at.topic) != nullptr;
+  view.partition = engine.catalog().partition(at);
+  for (const api::BrokerInfo& broker : engine.catalog().brokers())
+    view.brokers.push_back(broker.node_id);
+  view.folded = engine.folded();
+  co_return view;
 }
 
-rt::Task<void> Auditor::look() {
+rt::Task<void> Auditor::check_partition_end() {
   Checker& checker = caller_.cluster().checker();
   std::vector<PartitionRef> live = topics_.live_partitions();
   if (live.empty()) co_return;
   PartitionRef at = live[caller_.random().below(live.size())];
   Checker::Known before = checker.known(at);
   std::size_t broker = caller_.any_broker();
-  Request<Look> request = [at](engine::ClusterEngine& engine) {
-    return look_at(engine, at, kTimeOut);
+  Request<BrokerView> request = [at](engine::ClusterEngine& engine) {
+    return view_after_barrier(engine, at, kTimeOut);
   };
-  auto answer = co_await caller_.call<Look>(broker, std::move(request), kTimeOut);
+  auto answer = co_await caller_.call<BrokerView>(broker, std::move(request), kTimeOut);
   if (!answer || !answer->proved) co_return;
   std::string who = "auditor on b" + std::to_string(broker + 1);
   if (!answer->partition)
@@ -150,7 +170,8 @@ rt::Task<void> Auditor::look() {
 
 rt::Task<void> Auditor::run() {
   while (!finishing_) {
-    co_await look();
+    co_await check_partition_end();
+    co_await caller_.rest();
     auto pause = Duration(1ms) * static_cast<std::int64_t>(caller_.random().below(200));
     co_await rt::sleep_for(caller_.loop(), pause);
   }
@@ -159,10 +180,10 @@ rt::Task<void> Auditor::run() {
 
 rt::Task<Result<void>> read_all(Caller& caller, std::size_t broker, PartitionRef at) {
   Checker& checker = caller.cluster().checker();
-  Request<Look> look = [at](engine::ClusterEngine& engine) {
-    return look_at(engine, at, kTimeOut);
+  Request<BrokerView> ask_view = [at](engine::ClusterEngine& engine) {
+    return view_after_barrier(engine, at, kTimeOut);
   };
-  auto where = co_await caller.call<Look>(broker, std::move(look), kTimeOut);
+  auto where = co_await caller.call<BrokerView>(broker, std::move(ask_view), kTimeOut);
   if (!where) co_return std::unexpected(where.error());
   if (!where->proved) co_return where->proved;
   std::string who = "final reader on b" + std::to_string(broker + 1);
@@ -173,25 +194,25 @@ rt::Task<Result<void>> read_all(Caller& caller, std::size_t broker, PartitionRef
   Offset position = where->partition->start;
   Offset end = where->partition->end;
   checker.final_reading_begins(at);
-  engine::FetchOptions options;
+  api::FetchOptions options;
   options.bytes_max = 1u << 20;
   while (position < end) {
     auto answers = co_await caller.call<Fetched>(
         broker, fetch_request({{at, position, 1u << 18}}, options, 0ms), kTimeOut);
     if (!answers) co_return std::unexpected(answers.error());
-    engine::FetchedPartition& answer = answers->front();
+    api::FetchedPartition& answer = answers->front();
     if (answer.failure) {
       tell_failure(checker, who, at, position, *answer.failure);
       if (answer.failure->is(ErrorCode::corrupt)) co_return Result<void>();
       co_return std::unexpected(*answer.failure);
     }
-    if (answer.refusal != state::Refusal::none) {
+    if (answer.refusal != api::Refusal::none) {
       checker.report(Violation::stale_refusal,
-                     who + ": " + std::string(state::to_string(answer.refusal)));
+                     who + ": " + std::string(api::to_string(answer.refusal)));
       co_return Result<void>();
     }
     caller.cluster().answers().spoil_final(at, position, answer);
-    Offset next = tell(
+    Offset next = report_poll(
         caller, {.reader = who, .at = at, .asked = position, .records = {}, .final = true}, answer);
     if (next <= position) {
       checker.report(
@@ -199,6 +220,8 @@ rt::Task<Result<void>> read_all(Caller& caller, std::size_t broker, PartitionRef
           who + ": nothing at offset " + std::to_string(position.value) + " before the end");
       co_return Result<void>();
     }
+    if (!checker.may_be_compacted(at))
+      co_await find_by_time(caller, broker, at, batches_of(answer.records).back());
     position = next;
   }
   checker.ended(at, where->partition->start, end, where->partition->compacted_to);

@@ -28,7 +28,7 @@ class Reader final : public Client {
   std::string describe() const override { return name_; }
 
  private:
-  using Items = std::vector<engine::FetchItem>;
+  using Items = std::vector<api::FetchItem>;
   Items choose_items();
   void wander();
   rt::Task<void> poll();
@@ -51,7 +51,7 @@ class Auditor final : public Client {
   std::string describe() const override { return "auditor"; }
 
  private:
-  rt::Task<void> look();
+  rt::Task<void> check_partition_end();
   Caller& caller_;
   Topics& topics_;
   bool finishing_ = false;
@@ -59,17 +59,18 @@ class Auditor final : public Client {
 };
 
 /// Where a partition stands on one broker, after a barrier.
-struct Look {
+struct BrokerView {
   Result<void> proved;
   bool topic_known = false;
-  std::optional<state::PartitionInfo> partition;
+  std::optional<api::PartitionInfo> partition;
   std::vector<NodeId> brokers;
   Position folded;
 };
-rt::Task<Look> look_at(engine::ClusterEngine& engine, PartitionRef at, Duration time_out);
+rt::Task<BrokerView> view_after_barrier(engine::ClusterEngine& engine, PartitionRef at,
+                                        Duration time_out);
 
-/// Reads one partition on one broker from start to end and tells the checker. An error is one of
-/// the way; to be tried again.
+/// Reads one partition on one broker from start to end and tells the checker. Errors are transient,
+/// so the caller tries again.
 rt::Task<Result<void>> read_all(Caller& caller, std::size_t broker, PartitionRef at);
 
 }  // namespace weir::sim

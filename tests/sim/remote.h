@@ -48,19 +48,22 @@ class Remote {
  public:
   Remote(rt::sim::SimNode& node, const Weather& weather) : node_(node), weather_(weather) {}
 
-  /// One key of a request for many.
-  bool refuses_key() {
-    return weather_.refused_ppm > 0 &&
-           node_.world().random().below(1'000'000) < weather_.refused_ppm;
-  }
+  /// Whether one key of a request for many is refused.
+  bool refuses_key() { return happens(node_.world().random(), weather_.refused_ppm); }
 
   /// `apply` runs at most once. It holds copies of what it needs: the caller may be dead by then.
   template <class T>
-  rt::Task<Result<T>> perform(bool writes, std::function<Result<T>()> apply) {
+  rt::Task<Result<T>> perform(Access access, std::function<Result<T>()> apply) {
     rt::sim::SimWorld& world = node_.world();
+    const bool writes = access != Access::read;
     Fate fate = draw_fate(weather_, world.random(), writes);
     Duration there = draw_travel(weather_, world.random());
     Duration back = draw_travel(weather_, world.random());
+    if (access == Access::write) there += draw_lag(weather_.write_lag, world.random());
+    if (access == Access::create) {
+      there += draw_lag(weather_.create_lag, world.random());
+      back += draw_lag(weather_.create_answer_lag, world.random());
+    }
     auto call = std::make_shared<Call<T>>(node_.loop());
     MonoTime gives_up = node_.loop().now() + weather_.time_out;
     if (fate == Fate::done || fate == Fate::reply_lost) {
@@ -70,9 +73,7 @@ class Remote {
                     if (fate == Fate::done) answer(world, *node, call, std::move(result), back);
                   });
     } else if (fate == Fate::late) {
-      auto extra = static_cast<std::uint64_t>(weather_.late_max.count());
-      Duration late =
-          weather_.time_out + Duration(static_cast<std::int64_t>(world.random().below(extra)));
+      Duration late = weather_.time_out + between(world.random(), 0s, weather_.late_max);
       world.after(late, nullptr, [apply = std::move(apply)] { std::ignore = apply(); });
     } else if (fate == Fate::refused) {
       answer<T>(world, node_, call, fail(ErrorCode::unavailable, "503 slow down"), there + back);

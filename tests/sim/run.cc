@@ -1,17 +1,26 @@
 #include "tests/sim/run.h"
 
+#include <array>
 #include <cstdio>
 
 #include "tests/sim/cluster_run.h"
 
 namespace weir::sim {
 
+namespace {
+/// In the order of `Workload`.
+constexpr std::array<std::string_view, 5> kWorkloads{"engine", "broker", "maintenance", "groups",
+                                                     "weather"};
+}  // namespace
+
 std::optional<Workload> workload_named(std::string_view name) {
-  if (name == "engine") return Workload::engine;
-  if (name == "broker") return Workload::broker;
-  if (name == "maintenance") return Workload::maintenance;
-  if (name == "groups") return Workload::groups;
+  for (std::size_t i = 0; i < kWorkloads.size(); ++i)
+    if (kWorkloads[i] == name) return static_cast<Workload>(i);
   return std::nullopt;
+}
+
+std::string_view to_string(Workload workload) {
+  return kWorkloads[static_cast<std::size_t>(workload)];
 }
 
 Report run(const RunOptions& options) { return ClusterRun(options).run(); }

@@ -1,4 +1,4 @@
-// A run: one seed, from an empty store to the checker's word.
+// A run: one seed, from an empty store to the checker's verdict.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +18,10 @@ enum class Workload : std::uint8_t {
   broker,       // clients speak Kafka's protocol with whole brokers
   maintenance,  // as engine, with maintenance at high speed and an audit of the store at the end
   groups,       // as engine, and members of a group beside the writers and readers
+  weather,      // as maintenance, with few clients, real deadlines, long faults and wrong clocks
 };
 std::optional<Workload> workload_named(std::string_view name);
+std::string_view to_string(Workload workload);
 
 struct RunOptions {
   Workload workload = Workload::engine;
@@ -44,7 +46,7 @@ struct Report {
 };
 
 Report run(const RunOptions& options);
-/// One line, then one line per finding.
+/// Renders one line, then one line per finding.
 std::string to_text(const Report& report);
 
 }  // namespace weir::sim

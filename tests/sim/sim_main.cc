@@ -34,8 +34,8 @@ struct Arguments {
 
 constexpr std::string_view kUsage =
     "usage: weir_sim [--seed N | --seeds A..B] [--jobs J] [--twice] [--canary NAME | --canaries]\n"
-    "                [--list-canaries] [--workload engine|broker|groups|maintenance] "
-    "[--records N] [--verbose]\n";
+    "                [--list-canaries] [--workload engine|broker|groups|maintenance|weather]\n"
+    "                [--records N] [--verbose]\n";
 
 std::optional<std::uint64_t> number(std::string_view text) {
   std::uint64_t value = 0;
@@ -98,9 +98,8 @@ std::optional<Arguments> parse(const std::vector<std::string_view>& words) {
 
 std::string replay_command(const Arguments& arguments, std::uint64_t seed) {
   std::string command = "./dev sim --seed " + std::to_string(seed);
-  if (arguments.run.workload == Workload::broker) command += " --workload broker";
-  if (arguments.run.workload == Workload::maintenance) command += " --workload maintenance";
-  if (arguments.run.workload == Workload::groups) command += " --workload groups";
+  if (arguments.run.workload != Workload::engine)
+    command += " --workload " + std::string(to_string(arguments.run.workload));
   if (arguments.run.records != kRecordsMin)
     command += " --records " + std::to_string(arguments.run.records);
   return command;

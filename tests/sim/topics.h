@@ -13,7 +13,7 @@ struct KnownTopic {
   std::string name;
   TopicId id;
   std::int32_t partitions = 0;
-  /// Nobody may rely on it from the moment that its deletion is asked for.
+  /// False from the moment that the topic's deletion is asked for; then nobody may rely on it.
   bool live = true;
 };
 

@@ -19,10 +19,13 @@ Fate draw_fate(const Weather& weather, rt::Random& random, bool writes) {
 }
 
 Duration draw_travel(const Weather& weather, rt::Random& random) {
-  auto width = static_cast<std::uint64_t>((weather.latency_max - weather.latency_min).count() + 1);
-  Duration travel = weather.latency_min + Duration(static_cast<std::int64_t>(random.below(width)));
+  Duration travel = between(random, weather.latency_min, weather.latency_max);
   if (weather.slow_one_in > 0 && random.below(weather.slow_one_in) == 0) travel *= 10;
   return travel / 2;
+}
+
+Duration draw_lag(const Lag& lag, rt::Random& random) {
+  return happens(random, lag.ppm) ? between(random, lag.min, lag.max) : Duration(0);
 }
 
 }  // namespace weir::sim

@@ -6,8 +6,26 @@
 
 #include "base/time.h"
 #include "rt/random.h"
+#include "tests/sim/draw.h"
 
 namespace weir::sim {
+
+/// A create is a write of what must not exist yet: an entry of the log.
+enum class Access : std::uint8_t { read, write, create };
+
+/// What a proxy answers in the place of an S3 server.
+enum class Proxy : std::uint8_t {
+  not_found,  // 404, without an error document
+  too_many,   // 429
+  swallows,   // an empty 200 to a PUT that went nowhere, 502 to the rest
+};
+
+/// This many operations of a million take so much longer, whatever their deadline is.
+struct Lag {
+  std::uint32_t ppm = 0;
+  Duration min{};
+  Duration max{};
+};
 
 /// Rates are per million operations.
 struct Weather {
@@ -17,15 +35,21 @@ struct Weather {
   std::uint32_t slow_one_in = 100;
   /// The driver's own deadline of one operation.
   Duration time_out = 800ms;
-  /// Answered `unavailable`, nothing done.
+  /// The rate of operations that are answered `unavailable` and not applied.
   std::uint32_t refused_ppm = 0;
-  /// Nothing done, and no answer before the deadline.
+  /// The rate of operations that are not applied, and not answered before the deadline.
   std::uint32_t request_lost_ppm = 0;
-  /// Done, and no answer before the deadline.
+  /// The rate of operations that are applied, but not answered before the deadline.
   std::uint32_t reply_lost_ppm = 0;
-  /// No answer before the deadline, and done some time after it.
+  /// The rate of operations that go unanswered and are applied some time after the deadline.
   std::uint32_t late_ppm = 0;
   Duration late_max = 8s;
+  /// Extra delays on the way to the store, and back.
+  Lag write_lag;
+  Lag create_lag;
+  Lag create_answer_lag;
+  Proxy proxy = Proxy::not_found;
+  std::uint32_t proxy_ppm = 0;
   /// Everything is answered 503.
   bool down = false;
   /// Writes find no space.
@@ -38,5 +62,6 @@ enum class Fate : std::uint8_t { done, refused, no_space, request_lost, reply_lo
 Fate draw_fate(const Weather& weather, rt::Random& random, bool writes);
 /// Time on the way, in one direction.
 Duration draw_travel(const Weather& weather, rt::Random& random);
+Duration draw_lag(const Lag& lag, rt::Random& random);
 
 }  // namespace weir::sim

@@ -7,16 +7,12 @@
 
 namespace weir::sim {
 
-namespace {
-constexpr Duration kRetryPause = 50ms;
-}  // namespace
-
 Writer::Writer(Caller& caller, Topics& topics, WriterOptions options)
     : caller_(caller),
       checker_(caller.cluster().checker()),
       topics_(topics),
       options_(options),
-      stream_(checker_.add_stream(options.at, options.idempotent)),
+      stream_(checker_.add_stream(options.at, options.retries)),
       broker_(caller.any_broker()),
       changed_(caller.loop()),
       scope_(caller.loop()) {}
@@ -37,7 +33,7 @@ rt::Task<void> Writer::take_producer_id() {
     if (answer && *answer)
       producer_ = **answer;
     else
-      co_await rt::sleep_for(caller_.loop(), kRetryPause);
+      co_await rt::sleep_for(caller_.loop(), options_.retry_pause);
   }
 }
 
@@ -51,6 +47,7 @@ void Writer::add_batch() {
   batch.timestamp = caller_.loop().wall_now();
   batch.codec = options_.codec;
   batch.tombstones_percent = options_.tombstones_percent;
+  batch.sets_max_timestamp = options_.sets_max_timestamp;
   batch.producer = producer_;
   batch.sequence = next_sequence_;
   auto made = std::make_shared<Batch>();
@@ -66,9 +63,8 @@ void Writer::add_batch() {
 /// Batches come in bursts, so that several are in flight.
 Duration Writer::draw_pause() {
   rt::Random& random = caller_.random();
-  if (random.below(4) != 0) return 0ms;
-  auto jitter = random.below(static_cast<std::uint64_t>(options_.pace.count()));
-  return options_.pace / 2 + Duration(static_cast<std::int64_t>(jitter));
+  if (random.below(4) != 0) return between(random, 0ms, options_.gap_max);
+  return options_.pace / 2 + between(random, 0ms, options_.pace);
 }
 
 Writer::BatchPtr Writer::next_to_send() const {
@@ -82,9 +78,9 @@ Writer::BatchPtr Writer::next_to_send() const {
 }
 
 rt::Task<void> Writer::run() {
-  if (options_.idempotent) co_await take_producer_id();
+  if (options_.retries == Retries::idempotent) co_await take_producer_id();
   while (!gone()) {
-    while (!window_.empty() && window_.front()->stage == Stage::acknowledged) window_.pop_front();
+    while (!window_.empty() && window_.front()->stage == Stage::ended) window_.pop_front();
     if (finishing_ && window_.empty()) break;
     MonoTime now = caller_.loop().now();
     bool may_add = !finishing_ && window_.size() < kBatchesInFlight;
@@ -111,19 +107,19 @@ rt::Task<void> Writer::run() {
 }
 
 rt::Task<void> Writer::send(BatchPtr batch, bool is_next) {
-  using Outcomes = std::vector<engine::ProduceOutcome>;
-  engine::ProduceItem item = item_of(options_.at, batch->made);
+  using Outcomes = std::vector<api::ProduceOutcome>;
+  api::ProduceItem item = item_of(options_.at, batch->made);
   CanaryAnswers& answers = caller_.cluster().answers();
   answers.spoil_request(item);
-  engine::ProduceOutcome swallowed;
+  api::ProduceOutcome swallowed;
   if (answers.swallow(item, checker_.known(options_.at).end_min, swallowed)) {
     --in_flight_;
-    settle(*batch, swallowed, is_next);
+    handle_outcome(*batch, swallowed, is_next);
     co_return;
   }
   Duration time_out = options_.time_out;
   Request<Outcomes> request = [item = std::move(item), time_out](engine::ClusterEngine& engine) {
-    std::vector<engine::ProduceItem> items;
+    std::vector<api::ProduceItem> items;
     items.push_back(item);
     return engine.produce(std::move(items), engine.loop().now() + time_out);
   };
@@ -132,22 +128,22 @@ rt::Task<void> Writer::send(BatchPtr batch, bool is_next) {
   --in_flight_;
   if (answer) {
     answers.spoil(answer->front());
-    settle(*batch, answer->front(), is_next);
+    handle_outcome(*batch, answer->front(), is_next);
   } else {
     failed(*batch, weir::describe(answer.error()));
   }
   changed_.notify_all();
 }
 
-void Writer::settle(Batch& batch, const engine::ProduceOutcome& outcome, bool is_next) {
-  using state::Refusal;
+void Writer::handle_outcome(Batch& batch, const api::ProduceOutcome& outcome, bool is_next) {
+  using api::Refusal;
   if (outcome.ok()) {
-    batch.stage = Stage::acknowledged;
+    batch.stage = Stage::ended;
     if (!gone()) checker_.acknowledged(batch.run, outcome.base_offset);
     return;
   }
   if (outcome.failure) return failed(batch, weir::describe(*outcome.failure));
-  std::string why(state::to_string(outcome.refusal));
+  std::string why(api::to_string(outcome.refusal));
   switch (outcome.refusal) {
     case Refusal::unknown_topic:
     case Refusal::unknown_partition: checker_.refused_topic(options_.at, "a producer"); break;
@@ -162,11 +158,13 @@ void Writer::settle(Batch& batch, const engine::ProduceOutcome& outcome, bool is
 }
 
 void Writer::failed(Batch& batch, std::string why) {
-  batch.stage = Stage::waiting;
+  const bool repeats = options_.retries != Retries::none;
+  batch.stage = repeats ? Stage::waiting : Stage::ended;
   batch.last_error = std::move(why);
   rt::Random& random = caller_.random();
-  if (random.below(2) == 0) broker_ = caller_.any_broker();
-  not_before_ = caller_.loop().now() + kRetryPause * static_cast<std::int64_t>(random.below(4));
+  if (random.below(2) == 0 && (repeats || in_flight_ == 0)) broker_ = caller_.any_broker();
+  not_before_ =
+      caller_.loop().now() + options_.retry_pause * static_cast<std::int64_t>(random.below(4));
 }
 
 std::string Writer::describe() const {

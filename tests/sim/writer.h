@@ -3,7 +3,8 @@
 // Idempotent: up to five batches in flight, with sequences; a batch without a clear success is sent
 // again, unchanged, perhaps to another broker, in the order of sequences, until it is answered. The
 // strict kind lets everything in flight end first, the eager kind does not. Not idempotent: the
-// same without sequences: at least once.
+// same without sequences: at least once. One that never repeats gives such a batch up, and lets
+// everything in flight end before it goes to another broker.
 #pragma once
 
 #include <deque>
@@ -21,14 +22,18 @@ namespace weir::sim {
 
 struct WriterOptions {
   PartitionRef at;
-  bool idempotent = true;
+  Retries retries = Retries::idempotent;
   bool eager = false;
+  bool sets_max_timestamp = true;
   std::uint32_t records_per_batch_max = 16;
   std::uint32_t value_bytes_max = 100;
   std::uint32_t tombstones_percent = 0;
   codec::Codec codec = codec::Codec::none;
-  /// Between two bursts of batches.
+  /// The pause between two bursts of batches.
   Duration pace = 1s;
+  /// The longest pause between two batches of a burst.
+  Duration gap_max = 0ms;
+  Duration retry_pause = 50ms;
   Duration time_out = 3s;
 };
 
@@ -37,14 +42,14 @@ class Writer final : public Client {
   /// `caller` and `topics` outlive the writer.
   Writer(Caller& caller, Topics& topics, WriterOptions options);
 
-  /// Until `finish` was called and everything is answered, or the topic is gone.
+  /// Writes until `finish` was called and everything is answered, or the topic is gone.
   rt::Task<void> run() override;
   void finish() override;
   bool done() const override { return done_; }
   std::string describe() const override;
 
  private:
-  enum class Stage : std::uint8_t { waiting, in_flight, acknowledged };
+  enum class Stage : std::uint8_t { waiting, in_flight, ended };
   struct Batch {
     MadeBatch made;
     Checker::Run run;
@@ -60,7 +65,7 @@ class Writer final : public Client {
   Duration draw_pause();
   BatchPtr next_to_send() const;
   rt::Task<void> send(BatchPtr batch, bool is_next);
-  void settle(Batch& batch, const engine::ProduceOutcome& outcome, bool is_next);
+  void handle_outcome(Batch& batch, const api::ProduceOutcome& outcome, bool is_next);
   void failed(Batch& batch, std::string why);
 
   Caller& caller_;

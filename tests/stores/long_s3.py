@@ -28,7 +28,7 @@ class Conformance(unittest.TestCase):
 
     def test_gofakes3(self):
         # It tells another etag at the completion of an upload than later on.
-        self.run_on(s3.Gofakes3(), "*KeepsAnObjectThatWentUpInParts*")
+        self.run_on(s3.Gofakes3(), "*keeps_an_object_that_went_up_in_parts*")
 
 
 if __name__ == "__main__":

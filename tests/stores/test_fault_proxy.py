@@ -1,10 +1,14 @@
 """The fault proxy does what it says: each fault is seen by a client, and nothing is altered without one."""
+import concurrent.futures
+import contextlib
 import http.client
+import os
 import time
 import unittest
 
 from fake_s3 import FakeS3
 from harness.fault_proxy import FAULTS, FaultProxy
+from harness.wait import until
 
 BODY = "x" * 100_000
 
@@ -19,11 +23,10 @@ class Proxy(unittest.TestCase):
         return server, proxy
 
     def ask(self, proxy, method="GET", path="/b/log/1", body=None):
-        connection = http.client.HTTPConnection("127.0.0.1", proxy.port, timeout=20)
-        self.addCleanup(connection.close)
-        connection.request(method, path, body)
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode()
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", proxy.port, timeout=20)) as connection:
+            connection.request(method, path, body)
+            answer = connection.getresponse()
+            return answer.status, answer.read().decode()
 
     def test_without_faults_it_changes_nothing(self):
         server, proxy = self.through({})
@@ -56,6 +59,24 @@ class Proxy(unittest.TestCase):
             self.assertEqual(self.ask(proxy)[0], 200)
             self.assertGreaterEqual(time.monotonic() - begin, 2)
 
+    def test_an_outage_lasts_until_it_is_ended(self):
+        server, proxy = self.through({})
+        for switch, statuses in [(proxy.refuse_writes, (200, 503)), (proxy.refuse_all, (503, 503)),
+                                 (proxy.lose_route, (404, 404)), (proxy.restore, (200, 200))]:
+            switch()
+            self.assertEqual((self.ask(proxy)[0], self.ask(proxy, "PUT", body=b"y")[0]), statuses, switch.__name__)
+        self.assertEqual(len(server.requests), 3)
+
+    def test_a_request_that_hung_reaches_the_store_afterwards(self):
+        server, proxy = self.through({})
+        proxy.hang()
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            answer = pool.submit(self.ask, proxy)
+            until(lambda: proxy.met["hang"], 20, "the request")
+            self.assertEqual(server.requests, [])
+            proxy.restore()
+            self.assertEqual(answer.result(), (200, BODY))
+
     def test_all_faults_happen(self):
         _, proxy = self.through({fault: share * 4 for fault, share in FAULTS.items() if fault not in ("stall", "late")})
         for _ in range(400):
@@ -64,6 +85,7 @@ class Proxy(unittest.TestCase):
             except (ConnectionError, http.client.HTTPException):
                 pass
         self.assertEqual(set(proxy.met), {"slow_down", "internal", "reset", "lost", "expired"})
+        self.assertLess(len(os.listdir("/proc/self/fd")), 256, "an ordinary user may open 1,024 files")
 
 
 if __name__ == "__main__":

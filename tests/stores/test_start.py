@@ -1,4 +1,7 @@
-"""A broker that cannot use its S3 bucket says why and what to do, in one line, within ten seconds."""
+"""A broker that cannot use its S3 bucket says why and what to do, in one line, within ten seconds.
+
+A fault that may pass ends the start only with --start-timeout; without it, see tests/e2e/test_outage.py.
+"""
 import email.utils
 import os
 import shutil
@@ -42,11 +45,14 @@ class Start(unittest.TestCase):
         self.assertLess(seconds, SECONDS_MAX, lines)
         return done.returncode, lines[0]
 
-    def says(self, url, *texts, status=1):
-        returned, line = self.start(url)
+    def says(self, url, *texts, status=1, **environment):
+        returned, line = self.start(url, **environment)
         self.assertEqual(returned, status, line)
         for text in texts:
             self.assertIn(text, line)
+
+    def gives_up(self, url, *texts):
+        self.says(url, *texts, WEIR_START_TIMEOUT="1s")
 
     def url(self, fake):
         return f"s3://bucket/p?endpoint={fake.endpoint}&region=eu-west-1&proxy=none"
@@ -99,7 +105,7 @@ class Start(unittest.TestCase):
         self.assertEqual(returned, 1)
 
     def test_server_in_trouble(self):
-        self.says(self.url(self.always(503, error("SlowDown"))), "503 SlowDown", "fewer requests")
+        self.gives_up(self.url(self.always(503, error("SlowDown"))), "503 SlowDown", "fewer requests")
 
     def test_no_s3_server(self):
         self.says(self.url(self.always(200, "<html>welcome</html>")), "check that the endpoint is an S3 server")
@@ -107,17 +113,17 @@ class Start(unittest.TestCase):
     def test_nobody_listens(self):
         with socket.socket() as probe:
             probe.bind(("127.0.0.1", 0))
-            self.says(f"s3://bucket?endpoint=http://127.0.0.1:{probe.getsockname()[1]}&proxy=none",
-                      "check host, port and firewall")
+            self.gives_up(f"s3://bucket?endpoint=http://127.0.0.1:{probe.getsockname()[1]}&proxy=none",
+                          "check host, port and firewall")
 
     def test_nobody_answers(self):
         with socket.socket() as probe:
             probe.bind(("127.0.0.1", 0))
             probe.listen()
-            self.says(f"s3://bucket?endpoint=http://127.0.0.1:{probe.getsockname()[1]}&proxy=none", "imed out")
+            self.gives_up(f"s3://bucket?endpoint=http://127.0.0.1:{probe.getsockname()[1]}&proxy=none", "imed out")
 
     def test_unknown_host(self):
-        self.says("s3://bucket?endpoint=http://no-such-host.invalid&proxy=none", "check the name and the DNS")
+        self.gives_up("s3://bucket?endpoint=http://no-such-host.invalid&proxy=none", "check the name and the DNS")
 
     def test_tls_to_a_plain_port(self):
         fake = self.always(200, EMPTY_LIST)

@@ -113,7 +113,7 @@ Figures measure(Work work, const std::string& path, std::size_t bytes) {
   return figures;
 }
 
-/// Of appending 64 KiB to a file and syncing it: what an acknowledgement waits for with
+/// The times of appending 64 KiB to a file and syncing it: what an acknowledgement waits for with
 /// sync=always.
 std::vector<double> small_syncs(const std::string& path) {
   constexpr int kSyncs = 200;

@@ -41,7 +41,7 @@ package_choice() {
   echo "$1"
 }
 
-# Of each line that is not empty.
+# Prints the choice for each line that is not empty.
 package_choices() {
   local line
   while read -r line; do
@@ -67,6 +67,8 @@ deps() {
   say "dev: installing" $missing
   "${root[@]}" apt-get -q -o DPkg::Lock::Timeout=600 update >&2 || fail "apt-get update failed"
   mapfile -t wanted < <(package_choices "$missing")
+  # The packages for tests pull in the newest C library. Taking it with the compiler saves compiling everything twice.
+  if [[ " ${wanted[*]} " == *" clang-19 "* ]]; then wanted+=(libc6-dev); fi
   "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=600 \
     install --no-install-recommends "${wanted[@]}" >&2 || fail "apt-get install failed"
 }
@@ -77,6 +79,17 @@ configure() {
   if [ ! -f "build/$preset/build.ninja" ]; then
     cmake --preset "$preset" >&2 || exit 1
   fi
+}
+
+# drop_stale_precompiled DIRECTORY: an upgraded system header keeps the old date of its package, so Ninja takes a
+# precompiled header for current that the compiler refuses. The compiler is asked whenever packages have changed.
+drop_stale_precompiled() {
+  local file
+  [ /var/lib/dpkg/status -nt "$1/precompiled.checked" ] || return 0
+  while read -r file; do
+    clang++-19 -x c++ -std=c++23 -fsyntax-only -Xclang -verify-pch "$file" 2>/dev/null || rm "$file"
+  done < <(find "$1" -name '*.pch')
+  touch "$1/precompiled.checked"
 }
 
 # build PRESET TARGET…; two in one build tree would spoil each other's records.
@@ -90,6 +103,7 @@ build() {
       flock 9
     }
     configure "$preset"
+    drop_stale_precompiled "build/$preset"
     cmake --build "build/$preset" --target "$@" >&2
   ) 9>"build/$preset.lock"
 }

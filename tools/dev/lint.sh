@@ -2,9 +2,10 @@
 
 lint_fast() {
   local file status=0 lint
-  for lint in layers banned includes sizes docs hygiene; do
+  for lint in layers banned includes sizes comments docs hygiene python; do
     python3 "tools/lint/$lint.py" || status=1
   done
+  python3 tools/dev/canaries.py --check || status=1
   while read -r file; do
     bash -n "$file" || status=1
   done < <(find dev .ci/run tools -name '*.sh' -o -path dev -o -path .ci/run)

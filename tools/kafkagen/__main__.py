@@ -10,6 +10,7 @@ import argparse
 import pathlib
 import sys
 
+import emit_commands
 import emit_tables
 from cpp import PROFILES, include_of
 from emit_header import header
@@ -40,7 +41,7 @@ def outputs(files, profile):
         result["wire/recode_table.h"] = emit_tables.recode_table(files, profile)
         sources.append("wire/api_table.cc")
     else:
-        result[f"{profile.directory}/kind.h"] = emit_tables.command_kind_header(files, profile)
+        result |= emit_commands.headers(files, profile)
     for index in range(profile.parts):
         lines = [emit_tables.GENERATED, "// One compiler run for several small sources."]
         lines += [f'#include "{name}"' for name in sources[index::profile.parts]]

@@ -1,4 +1,4 @@
-"""What is printed once per directory: the table of APIs, the kinds of commands, the re-encoders for tests."""
+"""What is printed once for Kafka's messages: the table of APIs and the re-encoders for tests."""
 
 from cpp import include_of
 from model import VERSION_MAX
@@ -133,35 +133,6 @@ constexpr Recoder recoder(std::int16_t request_key) {{
 inline constexpr auto kRecoders = std::to_array<Recoder>({{
 {rows}
 }});
-
-}}  // namespace {profile.namespace}
-"""
-
-
-def command_kind_header(files, profile):
-    commands = sorted((f for f in files if f.kind == "command"), key=lambda f: f.key)
-    rows = "\n".join(f"  {snake(f.name)} = {f.key}," for f in commands)
-    cases = "\n".join(f'    case CommandKind::{snake(f.name)}: return "{snake(f.name)}";' for f in commands)
-    return f"""{GENERATED}
-#pragma once
-
-#include <cstdint>
-#include <string_view>
-
-namespace {profile.namespace} {{
-
-/// Number of a command type in an entry. A number read from an entry may be none of these.
-enum class CommandKind : std::uint16_t {{
-{rows}
-}};
-
-/// Name for logs and metrics; empty for a number that is none of ours.
-constexpr std::string_view to_string(CommandKind kind) {{
-  switch (kind) {{
-{cases}
-  }}
-  return {{}};
-}}
 
 }}  // namespace {profile.namespace}
 """

@@ -4,6 +4,12 @@ from dataclasses import dataclass, field as dataclass_field
 
 VERSION_MAX = 32767
 
+# What the engine watches the log for. Each key becomes a function `changes_<key>(type)`.
+WATCHED_CHANGES = {
+    "topics": "can create or delete topics or partitions",
+    "groups": "is addressed to groups: their members, assignments or offsets",
+}
+
 
 @dataclass(frozen=True)
 class Range:
@@ -142,3 +148,4 @@ class SchemaFile:
     messages: list[Message]
     key: int | None = None
     advertised_min: int | None = None
+    watched_changes: tuple[str, ...] = ()

@@ -4,7 +4,7 @@ import json
 import re
 
 from model import (
-    NOT_IN_ARRAYS, PRIMITIVES, SIZED, VERSION_MAX, Field, Message, Range, SchemaFile, Struct, Type,
+    NOT_IN_ARRAYS, PRIMITIVES, SIZED, VERSION_MAX, WATCHED_CHANGES, Field, Message, Range, SchemaFile, Struct, Type,
 )
 from names import FIELD_NAME, TYPE_NAME
 from defaults import check_default
@@ -20,7 +20,7 @@ class SchemaError(Exception):
 FILE_KEYS = {
     "api": {"type", "name", "doc", "apiKey", "versions", "flexible", "request", "response", "advertisedMin"},
     "data": {"type", "name", "doc", "versions", "flexible", "fields", "structs"},
-    "command": {"type", "name", "doc", "commandId", "versions", "fields", "structs"},
+    "command": {"type", "name", "doc", "commandId", "watchedChanges", "versions", "fields", "structs"},
 }
 FIELD_KEYS = {
     "name", "type", "versions", "nullable", "default", "tag", "ignorable", "form", "fields", "doc",
@@ -116,7 +116,12 @@ def _read_command(raw, path, name):
     versions = parse_range(raw.get("versions", "0+"), path)
     message = Message(name, role="command", versions=versions, flexible_min=0, key=number, doc=raw.get("doc", ""))
     _fill(message, raw, path)
-    return SchemaFile(path, "command", name, [message], number)
+    # The key has no default: a command that forgot it would change topics or groups unnoticed.
+    changes = _need(raw, "watchedChanges", list, path)
+    for change in changes:
+        if not isinstance(change, str) or change not in WATCHED_CHANGES:
+            raise SchemaError(path, f"watchedChanges may hold {', '.join(WATCHED_CHANGES)}, not {change!r}")
+    return SchemaFile(path, "command", name, [message], number, watched_changes=tuple(changes))
 
 
 _READERS = {"api": _read_api, "data": _read_data, "command": _read_command}

@@ -12,7 +12,7 @@ from schema import SchemaError, link, load_text  # noqa: E402
 
 
 def command(*fields, **more):
-    return json.dumps({"type": "command", "name": "Move", "commandId": 1, "fields": list(fields)} | more)
+    return json.dumps({"type": "command", "name": "Move", "commandId": 1, "watchedChanges": [], "fields": list(fields)} | more)
 
 
 def field(**keys):
@@ -33,6 +33,12 @@ class SchemaErrors(unittest.TestCase):
         file = load_text(command(field(versions="2+", default=-1)), "f.json")
         link([file])
         self.assertEqual(file.messages[0].fields[0].versions, Range(2, 32767))
+
+    def test_a_command_must_list_its_watched_changes(self):
+        self.refuses('{"type": "command", "name": "Move", "commandId": 1, "fields": []}', "watchedChanges", "missing")
+        self.refuses(command(watchedChanges="topics"), "watchedChanges", "list")
+        self.refuses(command(watchedChanges=["topic"]), "watchedChanges", "'topic'")
+        self.refuses(command(watchedChanges=[[]]), "watchedChanges", "[]")
 
     def test_files(self):
         self.refuses("{", "not JSON")

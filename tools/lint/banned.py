@@ -17,8 +17,11 @@ class Ban:
     allowed: tuple = ()  # Starts of paths below src/ where it is right.
     tests_may: bool = False
     unless_after: str = "(?!)"  # Fine where the text before it ends like this.
+    only_in: str = ""  # Start of the paths below src/ where it is banned, if not everywhere.
 
     def permits(self, inner, is_test):
+        if not inner.startswith(self.only_in):
+            return True
         return (is_test and self.tests_may) or inner.startswith(self.allowed or ("\0",))
 
 
@@ -56,6 +59,8 @@ BANS = (
     Ban("detach", r"\.detach\s*\(\s*\)", "join it: every task and thread belongs to somebody"),
     Ban("volatile", r"\bvolatile\b", "std::atomic"),
     Ban("using_namespace", r"\busing\s+namespace\s+std\b", "name what you use"),
+    Ban("catalog", r"\b[Cc]atalog\b|\bengine(\(\))?\s*\.barrier\b",
+        "resolve() of broker/access, which checks rights and runs the barrier", tests_may=True, only_in="broker/handlers/"),
 )
 
 COMMENT_BANS = (

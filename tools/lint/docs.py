@@ -2,7 +2,7 @@
 
 Each page of docs/formats/ names its golden test in a line "Golden test: `path`", and that file names the page; each
 *golden_test.cc is named by a page, but for those of layers whose formats are Kafka's. Relative links in Markdown lead somewhere, headings included. Each directory below
-src/ that holds code has a README. A section of docs/design.md that something cites exists.
+src/ that holds code has a README. docs/design.md is cited by headings that exist.
 """
 import pathlib
 import re
@@ -14,9 +14,8 @@ KAFKA_FORMATS = ("src/codec/", "src/record/", "src/wire/")
 GOLDEN = re.compile(r"^Golden tests?: (.*)$", re.MULTILINE)
 LINK = re.compile(r"(?<!!)\[[^\]\n]*\]\(([^)\s]+)\)")
 IMAGE = re.compile(r"!\[[^\]\n]*\]\(([^)\s]+)\)")
-CITATION = re.compile(r"design\.md,\s*(?:(?://|#)\s*)?(\d+)([a-z])?\b")
-SECTION = re.compile(r"^## (\d+)\. ", re.MULTILINE)
-DUTY = re.compile(r"^- \*\*([a-z])\. ", re.MULTILINE)
+CITATION = re.compile(r'design\.md(?:,| \()[\s/#]*(?:"([^"]+)"|(\d+[a-z]?)\b)')
+HEADING = re.compile(r"^#+ +(.*)$", re.MULTILINE)
 FENCE = re.compile(r"^(```|~~~).*?^\1", re.MULTILINE | re.DOTALL)
 
 
@@ -41,7 +40,7 @@ def check_formats(root):
 
 def anchors(text):
     """The heading anchors of a page, as code hosts make them."""
-    for heading in re.findall(r"^#+ +(.*)$", FENCE.sub("", text), re.MULTILINE):
+    for heading in HEADING.findall(FENCE.sub("", text)):
         plain = re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading).strip().lower()
         yield re.sub(r"[^\w\- ]", "", plain).replace(" ", "-")
 
@@ -68,25 +67,18 @@ def check_readmes(root):
             yield source.Finding(directory, 1, "has no README.md: what belongs here, what does not, what to read first")
 
 
-def sections(text):
-    """{number: letters of its duties} of a design page."""
-    starts = list(SECTION.finditer(text))
-    ends = [match.start() for match in starts[1:]] + [len(text)]
-    return {match.group(1): set(DUTY.findall(text[match.start():end])) for match, end in zip(starts, ends)}
-
-
 def check_citations(root):
     page = pathlib.Path(root, "docs/design.md")
-    known = sections(page.read_text()) if page.is_file() else {}
-    for path in source.files(root, ".h", ".cc", ".py", ".md", ".sh", ".txt", ".json"):
+    known = HEADING.findall(page.read_text()) if page.is_file() else []
+    for path in source.files(root, ".h", ".cc", ".py", ".md", ".sh", ".txt", ".json", ".tla"):
         if path.startswith(("tools/lint/", "tests/lint/")):
             continue
         text = source.read(root, path)
         for match in CITATION.finditer(text):
-            number, letter = match.groups()
-            if number not in known or (letter and letter not in known[number]):
+            cited = re.sub(r"\n[\s/#]*", " ", match.group(1) or match.group(2))
+            if cited not in known:
                 yield source.Finding(path, source.line_of(text, match.start()),
-                                     f"cites section {number}{letter or ''} of docs/design.md, which does not exist")
+                                     f'cites "{cited}", which is not a heading of docs/design.md')
 
 
 def check(root, _options=None):

@@ -1,9 +1,10 @@
 """Includes against src/LAYERS: a directory may include only the layers that its line lists, and itself.
 
 Libraries from outside are bound to layers too, by externals.txt: who may include OpenSSL is as much a part of the
-design as who may include the engine. A test may also use both worlds (rt/sim, rt/asio), the layers that stand above its
-own in src/LAYERS, and the test frameworks.
+design as who may include the engine. A test may also use the simulated world, the test frameworks, and what the line
+"tests of" its layer lists. A listed layer that nothing includes is a finding as well, so that the file stays true.
 """
+import collections
 import pathlib
 import re
 import sys
@@ -12,18 +13,21 @@ import source
 
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*(?:"([^"\n]+)"|<([^>\n]+)>)', re.MULTILINE)
 
-WORLDS = ("rt", "rt/sim", "rt/asio")
+LINE = re.compile(r"(tests of )?([a-z0-9/_]+):(.*)")
+
+SIMULATED_WORLD = {"rt", "rt/sim"}
 
 
-def read_layers(root):
-    """{layer: layers it may include}, in order."""
-    layers = {}
-    for line in source.read(root, "src/LAYERS").splitlines():
-        if not re.match(r"[a-z]", line):
-            continue
-        name, _, rest = line.partition(":")
-        layers[name] = set(layers) if rest.strip() == "*" else set(rest.split())
-    return layers
+def read_lines(root):
+    """[(line number, layer, whether the line is for its tests, layers listed)]"""
+    lines = enumerate(source.read(root, "src/LAYERS").splitlines(), 1)
+    return [(number, match[2], bool(match[1]), set(match[3].split()))
+            for number, line in lines if (match := LINE.match(line))]
+
+
+def read_layers(root, for_tests=False):
+    """{layer: layers listed}, from the lines for the product or from those for tests."""
+    return {layer: listed for _, layer, is_test, listed in read_lines(root) if is_test == for_tests}
 
 
 def read_externals(root):
@@ -46,18 +50,16 @@ def layer_of(path, layers):
     return None
 
 
-def check_own(layer, header, layers, is_test):
+def check_own(layer, header, layers, also_allowed):
     if ".." in pathlib.PurePosixPath(header).parts or "/" not in header:
         return f'"{header}" is not relative to src/; write the whole path from there'
     target = layer_of(header, layers)
     if target is None:
         return f'"{header}" lies in no layer of src/LAYERS'
-    if target == layer or target in layers[layer]:
+    allowed = layers[layer] | also_allowed
+    if target == layer or target in allowed:
         return None
-    order = list(layers)
-    if is_test and (target in WORLDS or order.index(target) < order.index(layer)):
-        return None
-    return f'{layer} may not include {target} ("{header}"); src/LAYERS lists: {" ".join(sorted(layers[layer])) or "nothing"}'
+    return f'{layer} may not include {target} ("{header}"); src/LAYERS allows: {" ".join(sorted(allowed)) or "nothing"}'
 
 
 def check_external(layer, header, externals, is_test):
@@ -71,8 +73,9 @@ def check_external(layer, header, externals, is_test):
     return f"<{header}> is in no line of tools/lint/externals.txt; add who may use it, and why to docs/dependencies.md"
 
 
-def check(root, _options=None):
+def check_includes(root, _options=None):
     layers = read_layers(root)
+    test_layers = read_layers(root, for_tests=True)
     externals = read_externals(root)
     for path in source.files(root, ".h", ".cc", under="src"):
         inner = path.removeprefix("src/")
@@ -82,12 +85,36 @@ def check(root, _options=None):
             continue
         text = source.blank_comments(source.read(root, path))
         is_test = source.is_test(path)
+        also_allowed = SIMULATED_WORLD | test_layers.get(layer, set()) if is_test else set()
         for match in INCLUDE.finditer(text):
             own, external = match.groups()
-            what = (check_own(layer, own, layers, is_test) if own
+            what = (check_own(layer, own, layers, also_allowed) if own
                     else check_external(layer, external, externals, is_test))
             if what:
                 yield source.Finding(path, source.line_of(text, match.start(1 if own else 2)), what)
+
+
+def used_layers(root, layers):
+    """{(layer, whether by its tests): layers included}"""
+    used = collections.defaultdict(set)
+    for path in source.files(root, ".h", ".cc", under="src"):
+        includes = INCLUDE.findall(source.blank_comments(source.read(root, path)))
+        user = layer_of(path.removeprefix("src/"), layers), source.is_test(path)
+        used[user].update(layer_of(own, layers) for own, _ in includes if own)
+    return used
+
+
+def check_unused(root, _options=None):
+    used = used_layers(root, read_layers(root))
+    for number, layer, is_test, listed in read_lines(root):
+        for unused in listed - used[layer, is_test]:
+            kind = "test" if is_test else "product file"
+            yield source.Finding("src/LAYERS", number, f"no {kind} of {layer} includes {unused}; remove it from this line")
+
+
+def check(root, _options=None):
+    yield from check_includes(root)
+    yield from check_unused(root)
 
 
 if __name__ == "__main__":

@@ -15,6 +15,8 @@ FILE_LINES_MAX = 400
 FILE_LINES_STOP = 800
 FUNCTION_LINES_MAX = 70
 README_LINES_MAX = 15
+# The README of a top-level directory has a line for each thing in it.
+MAP_LINES_MAX = 100
 LIST = object()
 ALLOWED = "tools/lint/sizes_allowed.txt"
 
@@ -90,8 +92,9 @@ def measured(root):
                 yield f"{path}::{name}", path, line, length, FUNCTION_LINES_MAX, f"function {name}"
     for path in source.files(root, "/README.md"):
         lines = source.read(root, path).count("\n")
-        if lines > README_LINES_MAX:
-            yield path, path, 1, lines, README_LINES_MAX, "README"
+        limit = MAP_LINES_MAX if path.count("/") == 1 else README_LINES_MAX
+        if lines > limit:
+            yield path, path, 1, lines, limit, "README"
 
 
 def read_allowed(root):

@@ -1,92 +1,117 @@
-"""Runs clang-tidy over the files of a build tree's compile commands, as many at a time as there are cores.
+"""Runs clang-tidy over the compile commands of a build tree, as many at a time as there are cores.
 
-A file that was clean is not read again while neither it, nor a header of ours that it includes (by Ninja's record of the
-last build), nor .clang-tidy has changed: build/tidy holds one empty file per clean state.
+With --changed it reads only what differs from the commit in tidy_base.txt, at which every file was clean.
+
+A clean file is not read again until it, a header of ours that it includes, its command or the checks change:
+build/tidy holds one empty file per clean state.
 """
 import argparse
 import concurrent.futures
+import functools
 import hashlib
 import json
 import os
-import pathlib
 import re
 import subprocess
 import sys
+from pathlib import Path
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-# In tests, only what makes a test lie or crash: the frameworks' macros make every other check slow and noisy.
+BASE = "tools/lint/tidy_base.txt"
+OWN_INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
+TEST_SUFFIXES = ("_test.cc", "_fuzz.cc", "_bench.cc")
+# Tests get only the checks for what makes a test lie or crash: the frameworks' macros make the others slow and noisy.
 TEST_CHECKS = ("-*,bugprone-use-after-move,cppcoreguidelines-avoid-capturing-lambda-coroutines,"
                "cppcoreguidelines-no-suspend-with-lock,misc-coroutine-hostile-raii")
 
 
-def ninja_deps(build):
-    """{object: [files it was made from]} as Ninja recorded them."""
-    answer = subprocess.run(["ninja", "-C", build, "-t", "deps"], capture_output=True, text=True, check=True)
-    deps, current = {}, None
-    for line in answer.stdout.splitlines():
-        if line.startswith("    ") and current:
-            deps[current].append(line.strip())
-        elif ": #deps" in line:
-            current = line.partition(": #deps")[0]
-            deps[current] = []
-    return deps
+@functools.cache
+def includes(path: Path, search: tuple[Path, ...]) -> list[Path]:
+    names = OWN_INCLUDE.findall(path.read_text())
+    return [directory / name for name in names for directory in search if (directory / name).is_file()]
 
 
-def state_key(command, deps, build, digests):
-    """A hash over everything of ours that clang-tidy's answer for this file depends on."""
-    def digest(path):
-        if path not in digests:
-            digests[path] = hashlib.sha256(path.read_bytes()).hexdigest() if path.is_file() else "absent"
-        return digests[path]
-    inputs = {ROOT / ".clang-tidy", ROOT / "tools/lint/tidy.py", pathlib.Path(command["file"])}
-    for name in deps.get(command.get("output", ""), []):
-        path = (build / name).resolve()
-        if path.is_relative_to(ROOT) and "CMakeFiles" not in path.parts:
-            inputs.add(path)
-    text = command["command"] + "".join(f"{path.relative_to(ROOT)} {digest(path)}\n" for path in sorted(inputs))
-    return hashlib.sha256(text.encode()).hexdigest()
+def inputs_of(source: Path, search: tuple[Path, ...]) -> set[Path]:
+    """The source and all our headers behind it."""
+    found: set[Path] = set()
+    todo = [source]
+    while todo:
+        if (path := todo.pop()) not in found:
+            found.add(path)
+            todo += includes(path, search)
+    return found
 
 
-def changed_files():
-    answer = subprocess.run(["git", "-C", ROOT, "status", "--porcelain", "-uall", "-z"],
-                            capture_output=True, text=True, check=True)
-    return {str(ROOT / item[3:]) for item in answer.stdout.split("\0") if item}
+@functools.cache
+def digest(path: Path) -> str:
+    return hashlib.sha256(path.read_bytes()).hexdigest()
 
 
-def tidy(path, build):
-    checks = [f"--checks={TEST_CHECKS}"] if path.endswith(("_test.cc", "_fuzz.cc", "_bench.cc")) else []
-    answer = subprocess.run(["clang-tidy-19", "-p", build, "--quiet", *checks, path],
+def changed_files(root: Path) -> set[Path] | None:
+    """What differs from the base, committed or not; None if this checkout does not have the base."""
+    base = (root / BASE).read_text().split()[-1]
+    names: list[str] = []
+    for query in (["diff", "-z", "--name-only", base, "--"], ["ls-files", "-z", "--others", "--exclude-standard"]):
+        answer = subprocess.run(["git", "-C", root, *query], capture_output=True, text=True, check=False)
+        if answer.returncode != 0:
+            return None
+        names += answer.stdout.split("\0")
+    return {root / name for name in names if name}
+
+
+def sources_that_show(changed: set[Path], inputs: dict[Path, set[Path]]) -> set[Path]:
+    """Each changed source, and for each changed header one that includes it: its own if it has one, a test last."""
+    chosen = changed & inputs.keys()
+    for header in sorted(changed - chosen):
+        users = [(source != header.with_suffix(".cc"), source.name.endswith(TEST_SUFFIXES), source not in chosen, source)
+                 for source, files in inputs.items() if header in files]
+        if users:
+            chosen.add(min(users)[-1])
+    return chosen
+
+
+def findings(source: Path, build: Path) -> str:
+    checks = [f"--checks={TEST_CHECKS}"] if source.name.endswith(TEST_SUFFIXES) else []
+    answer = subprocess.run(["clang-tidy-19", "-p", build, "--quiet", *checks, source],
                             capture_output=True, text=True, check=False)
+    if answer.returncode == 0 and "warning:" not in answer.stdout:
+        return ""
     # Counts of suppressed warnings of system headers are noise.
-    noise = re.sub(r"^\d+ warnings? .*generated\.\n", "", answer.stderr, flags=re.MULTILINE)
-    return answer.returncode == 0 and "warning:" not in answer.stdout, answer.stdout + (noise if answer.returncode else "")
+    errors = re.sub(r"^\d+ warnings? .*generated\.\n", "", answer.stderr, flags=re.MULTILINE)
+    return answer.stdout + errors or f"{source}: clang-tidy ended with status {answer.returncode}"
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--build", required=True)
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--root", type=Path, default=Path(__file__).resolve().parents[2])
+    parser.add_argument("--build", type=Path, required=True)
     parser.add_argument("--changed", action="store_true")
     options = parser.parse_args()
-    build = pathlib.Path(options.build).resolve()
-    clean = ROOT / "build" / "tidy"
-    clean.mkdir(parents=True, exist_ok=True)
-    deps, digests = ninja_deps(build), {}
-    commands = [c for c in json.loads((build / "compile_commands.json").read_text())
-                if pathlib.Path(c["file"]).is_relative_to(ROOT / "src")]
+    root, build = options.root.resolve(), options.build.resolve()
+    commands = {Path(row["file"]).resolve(): row["command"] for row in json.loads((build / "compile_commands.json").read_text())}
+    inputs = {source: inputs_of(source, (root / "src", root, build / "gen"))
+              for source in commands if not source.is_relative_to(build)}
+    sources = set(inputs)
     if options.changed:
-        wanted = changed_files()
-        commands = [c for c in commands if c["file"] in wanted]
-    stamps = {c["file"]: clean / state_key(c, deps, build, digests) for c in commands}
-    todo = sorted(path for path, stamp in stamps.items() if not stamp.exists())
+        if (changed := changed_files(root)) is None:
+            print(f"clang-tidy: this checkout does not have the commit in {BASE}, so every file is read")
+        elif root / ".clang-tidy" not in changed:
+            sources = sources_that_show(changed, inputs)
+
+    def stamp(source: Path) -> Path:
+        state = [commands[source], TEST_CHECKS, *map(digest, [root / ".clang-tidy", *sorted(inputs[source])])]
+        return root / "build/tidy" / hashlib.sha256("\n".join(state).encode()).hexdigest()
+
+    (root / "build/tidy").mkdir(parents=True, exist_ok=True)
+    todo = sorted(source for source in sources if not stamp(source).exists())
     bad = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for path, (good, output) in zip(todo, pool.map(lambda p: tidy(p, build), todo)):
-            if good:
-                stamps[path].touch()
-            else:
+        for source, text in zip(todo, pool.map(functools.partial(findings, build=build), todo), strict=True):
+            if text:
                 bad += 1
-                print(output.replace(f"{ROOT}/", ""))
-    print(f"clang-tidy: {len(stamps)} files, {len(todo)} read, {bad} with findings")
+                print(text.replace(f"{root}/", ""), flush=True)
+            else:
+                stamp(source).touch()
+    print(f"clang-tidy: {len(sources)} files, {len(todo)} read, {bad} with findings")
     return 1 if bad else 0
 
 

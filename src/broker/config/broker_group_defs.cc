@@ -1,5 +1,4 @@
-// Broker configs of Apache Kafka 4.4.0, by name: group.consumer.assignment.interval.ms to
-// group.streams.topology.description.plugin.class.
+// Broker configs of Apache Kafka 4.4.0 for groups of all kinds and their committed offsets.
 #include "broker/config/tables.h"
 
 namespace weir::broker::config {
@@ -7,6 +6,10 @@ namespace weir::broker::config {
 using namespace checks;
 
 constexpr ConfigDef kBrokerGroupRows[] = {
+    {"errors.deadletterqueue.auto.create.topics.enable", ConfigType::boolean, "false", any(),
+     Change::cluster_wide, "", "Whether dead letter topics of share groups are created by need."},
+    {"errors.deadletterqueue.topic.name.prefix", ConfigType::string, "dlq.", any(),
+     Change::cluster_wide, "", "How names of dead letter topics of share groups must begin."},
     {"group.consumer.assignment.interval.ms", ConfigType::int32, "1000", at_least(0),
      Change::cluster_wide, "", "Least time between two assignments of a consumer group."},
     {"group.consumer.assignors", ConfigType::list, "uniform,range", any(), Change::never, "",
@@ -127,7 +130,49 @@ constexpr ConfigDef kBrokerGroupRows[] = {
      "Silence after which a member of a streams group is removed."},
     {"group.streams.topology.description.plugin.class", ConfigType::class_name, nullptr, any(),
      Change::never, "", "Java class that takes descriptions of topologies. Not supported."},
+    {"offset.metadata.max.bytes", ConfigType::int32, "4096", any(), Change::never, "",
+     "Longest text that a client may attach to a committed offset."},
+    {"offsets.commit.timeout.ms", ConfigType::int32, "5000", at_least(1), Change::never, "",
+     "How long a commit of offsets may take."},
+    {"offsets.load.buffer.size", ConfigType::int32, "5242880", at_least(1), Change::never, "",
+     "Read size when Kafka loads committed offsets."},
+    {"offsets.retention.check.interval.ms", ConfigType::int64, "600000", at_least(1), Change::never,
+     "", "How often old committed offsets are looked for."},
+    {"offsets.retention.minutes", ConfigType::int32, "10080", at_least(1), Change::never, "",
+     "How long offsets of an empty group are kept."},
+    {"offsets.topic.compression.codec", ConfigType::int32, "0", any(), Change::never, "",
+     "Codec of Kafka's topic of offsets. weir has no such topic."},
+    {"offsets.topic.num.partitions", ConfigType::int32, "50", at_least(1), Change::never, "",
+     "Partitions of Kafka's topic of offsets. weir has no such topic."},
+    {"offsets.topic.replication.factor", ConfigType::int16, "3", at_least(1), Change::never, "",
+     "Replication of Kafka's topic of offsets. weir has no such topic."},
+    {"offsets.topic.segment.bytes", ConfigType::int32, "104857600", at_least(1), Change::never, "",
+     "Segment size of Kafka's topic of offsets. weir has no such topic."},
+    {"share.coordinator.append.linger.ms", ConfigType::int32, "-1", at_least(-1), Change::never, "",
+     "How long a share coordinator gathers writes; -1 decides by itself."},
+    {"share.coordinator.cached.buffer.max.bytes", ConfigType::int32, "1048588", at_least(524'288),
+     Change::cluster_wide, "", "Largest write buffer that a share coordinator keeps for reuse."},
+    {"share.coordinator.load.buffer.size", ConfigType::int32, "5242880", at_least(1), Change::never,
+     "", "Read size when Kafka loads share group state."},
+    {"share.coordinator.snapshot.update.records.per.snapshot", ConfigType::int32, "500",
+     range(0, 500), Change::never, "", "Updates between snapshots of share group state."},
+    {"share.coordinator.state.topic.compression.codec", ConfigType::int32, "0", any(),
+     Change::never, "", "Codec of Kafka's topic of share group state."},
+    {"share.coordinator.state.topic.min.isr", ConfigType::int16, "2", at_least(1), Change::never,
+     "", "Replicas that must have share group state."},
+    {"share.coordinator.state.topic.num.partitions", ConfigType::int32, "50", at_least(1),
+     Change::never, "", "Partitions of Kafka's topic of share group state."},
+    {"share.coordinator.state.topic.replication.factor", ConfigType::int16, "3", at_least(1),
+     Change::never, "", "Replication of Kafka's topic of share group state."},
+    {"share.coordinator.state.topic.segment.bytes", ConfigType::int32, "104857600", at_least(1),
+     Change::never, "", "Segment size of Kafka's topic of share group state."},
+    {"share.coordinator.threads", ConfigType::int32, "1", at_least(1), Change::never, "",
+     "Threads of share coordinators."},
+    {"share.coordinator.write.timeout.ms", ConfigType::int32, "5000", at_least(1), Change::never,
+     "", "How long a write of share group state may take."},
+    {"share.fetch.purgatory.purge.interval.requests", ConfigType::int32, "1000", any(),
+     Change::never, "", "Waiting share fetches after which Kafka cleans its list."},
 };
-std::span<const ConfigDef> broker_group() { return kBrokerGroupRows; }
+Defs broker_group_defs() { return kBrokerGroupRows; }
 
 }  // namespace weir::broker::config

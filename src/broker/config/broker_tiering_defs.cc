@@ -1,19 +1,21 @@
-// Broker configs of Apache Kafka 4.4.0, by name: queued.max.request.bytes to request.timeout.ms.
+// Broker configs of Apache Kafka 4.4.0 for tiered storage.
 #include "broker/config/tables.h"
 
 namespace weir::broker::config {
 
 using namespace checks;
 
-constexpr ConfigDef kBrokerQToRRows[] = {
-    {"queued.max.request.bytes", ConfigType::int64, "-1", any(), Change::never, "",
-     "Bytes of waiting requests after which Kafka stops reading. weir has --memory."},
-    {"queued.max.requests", ConfigType::int32, "500", at_least(1), Change::never, "",
-     "Waiting requests after which Kafka stops reading."},
-    {"quota.window.num", ConfigType::int32, "11", at_least(1), Change::never, "",
-     "Samples kept for client quotas."},
-    {"quota.window.size.seconds", ConfigType::int32, "1", at_least(1), Change::never, "",
-     "Length of a sample for client quotas."},
+constexpr ConfigDef kBrokerTieringRows[] = {
+    {"follower.fetch.last.tiered.offset.enable", ConfigType::boolean, "false", any(),
+     Change::cluster_wide, "", "Whether a new follower starts behind the tiered data."},
+    {"log.local.retention.bytes", ConfigType::int64, "-2", at_least(-2), Change::cluster_wide, "",
+     "Bytes kept locally with tiered storage; default for topics."},
+    {"log.local.retention.ms", ConfigType::int64, "-2", at_least(-2), Change::cluster_wide, "",
+     "Time kept locally with tiered storage; default for topics."},
+    {"log.remote.copy.lag.bytes", ConfigType::int64, "-1", at_least(-1), Change::cluster_wide, "",
+     "Bytes that tiered storage may lag behind; default for topics."},
+    {"log.remote.copy.lag.ms", ConfigType::int64, "0", at_least(-1), Change::cluster_wide, "",
+     "Time that tiered storage may lag behind; default for topics."},
     {"remote.fetch.max.wait.ms", ConfigType::int32, "500", at_least(1), Change::cluster_wide, "",
      "How long a fetch waits for tiered storage."},
     {"remote.list.offsets.request.timeout.ms", ConfigType::int64, "30000", at_least(1),
@@ -66,33 +68,7 @@ constexpr ConfigDef kBrokerQToRRows[] = {
      Change::never, "", "How options of that class begin."},
     {"remote.log.storage.system.enable", ConfigType::boolean, "false", any(), Change::never, "",
      "Tiered storage. Not needed: all data of weir is in the object store."},
-    {"replica.fetch.backoff.ms", ConfigType::int32, "1000", at_least(0), Change::never, "",
-     "Pause of a replica after an error."},
-    {"replica.fetch.max.bytes", ConfigType::int32, "1048576", at_least(0), Change::never, "",
-     "Bytes per partition that a replica asks for."},
-    {"replica.fetch.min.bytes", ConfigType::int32, "1", any(), Change::never, "",
-     "Least bytes that a replica waits for."},
-    {"replica.fetch.response.max.bytes", ConfigType::int32, "10485760", at_least(0), Change::never,
-     "", "Most bytes in an answer to a replica."},
-    {"replica.fetch.wait.max.ms", ConfigType::int32, "500", any(), Change::never, "",
-     "How long a replica's fetch waits."},
-    {"replica.high.watermark.checkpoint.interval.ms", ConfigType::int64, "5000", any(),
-     Change::never, "", "How often Kafka notes high watermarks on disk."},
-    {"replica.lag.time.max.ms", ConfigType::int64, "30000", any(), Change::never, "",
-     "Lag after which a replica is no longer in sync."},
-    {"replica.selector.class", ConfigType::string, nullptr, any(), Change::never, "",
-     "Java class that picks the replica to read from. weir picks by zone."},
-    {"replica.socket.receive.buffer.bytes", ConfigType::int32, "65536", any(), Change::never, "",
-     "Receive buffer of replica connections."},
-    {"replica.socket.timeout.ms", ConfigType::int32, "30000", any(), Change::never, "",
-     "Time-out of replica connections."},
-    {"replication.quota.window.num", ConfigType::int32, "11", at_least(1), Change::never, "",
-     "Samples kept for the replication quota."},
-    {"replication.quota.window.size.seconds", ConfigType::int32, "1", at_least(1), Change::never,
-     "", "Length of a sample for the replication quota."},
-    {"request.timeout.ms", ConfigType::int32, "30000", any(), Change::never, "",
-     "How long a broker waits for an answer to its own requests."},
 };
-std::span<const ConfigDef> broker_q_to_r() { return kBrokerQToRRows; }
+Defs broker_tiering_defs() { return kBrokerTieringRows; }
 
 }  // namespace weir::broker::config

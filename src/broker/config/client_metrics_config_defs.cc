@@ -16,6 +16,6 @@ constexpr ConfigDef kClientMetricsRows[] = {
      "Prefixes of the names of the metrics to be pushed; * for all."},
 };
 
-std::span<const ConfigDef> client_metrics_table() { return kClientMetricsRows; }
+Defs client_metrics_defs() { return kClientMetricsRows; }
 
 }  // namespace weir::broker::config

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <limits>
 
 #include "broker/config/tables.h"
@@ -13,10 +14,33 @@ namespace weir::broker::config {
 namespace {
 
 std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kBlank = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(kBlank);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlank) - first + 1);
+  const auto blank = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
+  while (!text.empty() && blank(text.front())) text.remove_prefix(1);
+  while (!text.empty() && blank(text.back())) text.remove_suffix(1);
+  return text;
+}
+
+/// Whether `good` holds for each item of a list; empty items do not count. Copies nothing.
+template <class Good>
+bool all_items(std::string_view list, Good good) {
+  while (!list.empty()) {
+    const std::size_t cut = std::min(list.find(','), list.size());
+    const std::string_view item = trimmed(list.substr(0, cut));
+    if (!item.empty() && !good(item)) return false;
+    list.remove_prefix(std::min(cut + 1, list.size()));
+  }
+  return true;
+}
+
+std::string normal_list(std::string_view list) {
+  std::string out;
+  out.reserve(list.size());
+  all_items(list, [&](std::string_view item) {
+    if (!out.empty()) out += ',';
+    out += item;
+    return true;
+  });
+  return out;
 }
 
 bool equals_ignoring_case(std::string_view a, std::string_view b) {
@@ -59,19 +83,46 @@ bool in_range(const Check& check, std::int64_t value) {
 }
 
 bool is_choice(const Check& check, std::string_view item) {
-  return std::ranges::any_of(split_list(check.choices), [&](const std::string& choice) {
-    return check.any_case ? equals_ignoring_case(choice, item) : choice == item;
+  return !all_items(check.choices, [&](std::string_view choice) {
+    return check.any_case ? !equals_ignoring_case(choice, item) : choice != item;
   });
 }
 
-/// "*", or "partition:broker" pairs.
+/// A list of replicas is "*" or consists of "partition:broker" pairs.
 bool are_replicas(std::string_view value) {
   if (trimmed(value) == "*") return true;
-  return std::ranges::all_of(split_list(value), [](const std::string& item) {
+  return all_items(value, [](std::string_view item) {
     const std::size_t colon = item.find(':');
-    return colon != std::string::npos && parse_integer(std::string_view(item).substr(0, colon)) &&
-           parse_integer(std::string_view(item).substr(colon + 1));
+    return colon != std::string::npos && parse_integer(item.substr(0, colon)) &&
+           parse_integer(item.substr(colon + 1));
   });
+}
+
+bool are_address_limits(std::string_view value) {
+  return all_items(value, [](std::string_view item) {
+    const std::size_t colon = item.rfind(':');
+    return colon != std::string_view::npos && colon > 0 &&
+           parse_integer(item.substr(colon + 1)).value_or(-1) >= 0;
+  });
+}
+
+bool has_empty_item(std::string_view list) {
+  return std::ranges::count(normal_list(list), ',') < std::ranges::count(list, ',');
+}
+
+/// Prints a finite number as Java does: "0.5", "1.0", "1.0E-4".
+std::string real_text(double value) {
+  const bool plain = value == 0 || (std::abs(value) >= 1e-3 && std::abs(value) < 1e7);
+  std::array<char, 32> buffer{};
+  const auto written =
+      std::to_chars(buffer.begin(), buffer.end(), value,
+                    plain ? std::chars_format::fixed : std::chars_format::scientific);
+  const std::string_view text(buffer.data(), written.ptr);
+  const std::size_t exponent = text.find('e');
+  std::string out(text.substr(0, exponent));
+  if (!out.contains('.')) out += ".0";
+  if (!plain) out += "E" + std::to_string(parse_integer(text.substr(exponent + 1)).value_or(0));
+  return out;
 }
 
 /// What is wrong, without the name of the key; empty if nothing is.
@@ -86,6 +137,8 @@ std::string complaint(const ConfigDef& def, std::string_view value) {
       const Bounds bounds = type_bounds(def.type);
       if (!number || *number < bounds.low || *number > bounds.high)
         return "it must be a whole number";
+      if (check.kind == Check::Kind::retention && *number == 0)
+        return "0 would delete all records at once; -1 keeps them for ever";
       if (in_range(check, *number)) return "";
       return "it must be between " + std::to_string(check.low) + " and " +
              std::to_string(std::min(check.high, bounds.high)) +
@@ -105,16 +158,19 @@ std::string complaint(const ConfigDef& def, std::string_view value) {
       if (check.kind == Check::Kind::replicas && !are_replicas(value))
         return "it must be * or a list of partition:broker";
       if (check.kind == Check::Kind::each_of &&
-          !std::ranges::all_of(split_list(value),
-                               [&](const std::string& item) { return is_choice(check, item); }))
+          !all_items(value, [&](std::string_view item) { return is_choice(check, item); }))
         return std::string("its items must be among ") + check.choices;
+      if (check.kind == Check::Kind::each_of && has_empty_item(value))
+        return "one of its items is empty";
       if (check.kind == Check::Kind::client_match) {
         const auto match = telemetry::ClientMatch::parse(split_list(value));
         return match ? "" : match.error().message;
       }
       return "";
     case ConfigType::string:
-      if (check.kind == Check::Kind::one_of && !is_choice(check, value))
+      if (check.kind == Check::Kind::address_limits && !are_address_limits(value))
+        return "it must be a list of address:number";
+      if (check.kind == Check::Kind::one_of && !is_choice(check, trimmed(value)))
         return std::string("it must be one of ") + check.choices;
       return "";
     case ConfigType::class_name:
@@ -123,27 +179,29 @@ std::string complaint(const ConfigDef& def, std::string_view value) {
   return "";
 }
 
-}  // namespace
+std::string_view name_of(const ConfigDef& def) { return def.name; }
 
-Defs topic_defs() { return {topic_table()}; }
-
-Defs client_metrics_defs() { return {client_metrics_table()}; }
-
-Defs group_defs() { return {group_table()}; }
-
-Defs broker_defs() {
-  return {broker_a_to_f(), broker_group(), broker_i_to_p(), broker_q_to_r(), broker_s_to_u()};
+std::vector<ConfigDef> sorted_broker_defs() {
+  std::vector<ConfigDef> all;
+  for (const Defs subject :
+       {broker_cluster_defs(), broker_group_defs(), broker_log_defs(), broker_metrics_defs(),
+        broker_network_defs(), broker_replication_defs(), broker_security_defs(),
+        broker_tiering_defs(), broker_transaction_defs()})
+    all.insert(all.end(), subject.begin(), subject.end());
+  std::ranges::sort(all, {}, name_of);
+  return all;
 }
 
-const ConfigDef* find_def(const Defs& defs, std::string_view name) {
-  for (const std::span<const ConfigDef>& piece : defs) {
-    if (piece.empty() || std::string_view(piece.back().name) < name) continue;
-    const auto at = std::ranges::lower_bound(
-        piece, name, {}, [](const ConfigDef& def) { return std::string_view(def.name); });
-    if (at != piece.end() && at->name == name) return &*at;
-    return nullptr;
-  }
-  return nullptr;
+}  // namespace
+
+Defs broker_defs() {
+  static const std::vector<ConfigDef> kAll = sorted_broker_defs();
+  return kAll;
+}
+
+const ConfigDef* find_def(Defs defs, std::string_view name) {
+  const auto at = std::ranges::lower_bound(defs, name, {}, name_of);
+  return at != defs.end() && at->name == name ? &*at : nullptr;
 }
 
 std::string value_problem(const ConfigDef& def, std::string_view value) {
@@ -156,14 +214,34 @@ std::string value_problem(const ConfigDef& def, std::string_view value) {
   return "Invalid value " + shown + " for configuration " + def.name + ": " + what + ".";
 }
 
+std::string normal_form(const ConfigDef& def, std::string_view value) {
+  switch (def.type) {
+    case ConfigType::boolean:
+      if (const auto truth = parse_boolean(value)) return *truth ? "true" : "false";
+      break;
+    case ConfigType::int16:
+    case ConfigType::int32:
+    case ConfigType::int64:
+      if (const auto number = parse_integer(value)) return std::to_string(*number);
+      break;
+    case ConfigType::float64:
+      if (const auto number = parse_real(value); number && std::isfinite(*number))
+        return real_text(*number);
+      break;
+    case ConfigType::list: return normal_list(value);
+    case ConfigType::string:
+    case ConfigType::class_name: return std::string(trimmed(value));
+    case ConfigType::password: break;
+  }
+  return std::string(value);
+}
+
 std::vector<std::string> split_list(std::string_view value) {
   std::vector<std::string> out;
-  while (!value.empty()) {
-    const std::size_t cut = std::min(value.find(','), value.size());
-    const std::string_view item = trimmed(value.substr(0, cut));
-    if (!item.empty()) out.emplace_back(item);
-    value.remove_prefix(std::min(cut + 1, value.size()));
-  }
+  all_items(value, [&](std::string_view item) {
+    out.emplace_back(item);
+    return true;
+  });
   return out;
 }
 

@@ -1,11 +1,10 @@
 // Every configuration that Kafka knows, with its type, default, bounds and meaning.
 //
 // The names, types, defaults and bounds are those of Apache Kafka 4.4.0 (docs/deviations.md lists
-// the exceptions), because tools compare them; the sentences are ours. The tables are data: what
-// weir honours is read through settings.h.
+// the exceptions), because tools compare them; the sentences are ours. The tables are only data;
+// sources.h gives the values that are in force.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -15,7 +14,7 @@
 
 namespace weir::broker::config {
 
-/// Values as DescribeConfigs sends them.
+/// The numbers are those that DescribeConfigs sends.
 enum class ConfigType : std::int8_t {
   boolean = 1,
   string = 2,
@@ -35,49 +34,55 @@ enum class Change : std::uint8_t { never, per_broker, cluster_wide };
 struct Check {
   enum class Kind : std::uint8_t {
     none,
-    range,          // low … high
-    range_or_less,  // low … high, or -1
-    one_of,         // one of `choices`
-    each_of,        // a list whose items are among `choices`
-    replicas,       // "*" or partition:broker pairs
-    client_match,   // selector=regular expression pairs
+    range,           // low … high
+    range_or_less,   // low … high, or -1
+    retention,       // any number but 0
+    address_limits,  // address:number pairs
+    one_of,          // one of `choices`
+    each_of,         // a list whose items are among `choices`
+    replicas,        // "*" or partition:broker pairs
+    client_match,    // selector=regular expression pairs
   };
   Kind kind = Kind::none;
   std::int64_t low = 0;
   std::int64_t high = 0;
-  /// Separated by commas.
+  /// The allowed values are separated by commas.
   const char* choices = "";
-  /// Whether upper and lower case are alike in them.
+  /// Whether the choices match regardless of case.
   bool any_case = false;
 };
 
 struct ConfigDef {
   const char* name;
   ConfigType type;
-  /// Null where Kafka has none.
+  /// The default is null where Kafka has none.
   const char* default_value;
   Check check;
   Change change;
-  /// Topics: the broker config that is the default of this one, or "".
+  /// Names the broker config that gives this one its default, or is empty.
   const char* synonym;
   const char* doc;
 
   bool sensitive() const { return type == ConfigType::password; }
 };
 
-/// All configs of one kind in the order of their names, in pieces.
-using Defs = std::array<std::span<const ConfigDef>, 5>;
+/// All configs of one kind in the order of their names, which is also their order in answers.
+using Defs = std::span<const ConfigDef>;
 Defs topic_defs();
 Defs broker_defs();
 Defs client_metrics_defs();
 Defs group_defs();
-/// Nothing if there is none of that name.
-const ConfigDef* find_def(const Defs& defs, std::string_view name);
+/// Returns null if no config has that name.
+const ConfigDef* find_def(Defs defs, std::string_view name);
 
-/// Why `value` cannot be the value of `def`, as a sentence that names the key; empty if it can.
+/// Returns a sentence that names the key and says why the value is invalid, or an empty text.
 std::string value_problem(const ConfigDef& def, std::string_view value);
 
-/// Items of a list value: split at commas, blanks around items removed, empty items dropped.
+/// Spells a value as Kafka describes it: without blanks around it or its items, and with one
+/// spelling for each number and boolean. A value that does not parse stays as it is.
+std::string normal_form(const ConfigDef& def, std::string_view value);
+
+/// Splits a list at its commas, trims the items and drops empty ones.
 std::vector<std::string> split_list(std::string_view value);
 std::string join_list(const std::vector<std::string>& items);
 

@@ -6,7 +6,6 @@
 #include <set>
 
 #include "broker/config/sources.h"
-#include "broker/config/topic_settings.h"
 #include "broker/testing/fake_catalog.h"
 
 namespace weir::broker::config {
@@ -14,12 +13,11 @@ namespace {
 
 std::vector<const ConfigDef*> all(const Defs& defs) {
   std::vector<const ConfigDef*> out;
-  for (const auto& piece : defs)
-    for (const ConfigDef& def : piece) out.push_back(&def);
+  for (const ConfigDef& def : defs) out.push_back(&def);
   return out;
 }
 
-TEST(ConfigTables, AreSortedAndFoundByName) {
+TEST(ConfigTables, are_sorted_and_found_by_name) {
   for (const Defs& defs : {topic_defs(), broker_defs()}) {
     const auto rows = all(defs);
     for (std::size_t i = 1; i < rows.size(); ++i)
@@ -33,7 +31,7 @@ TEST(ConfigTables, AreSortedAndFoundByName) {
   EXPECT_EQ(all(broker_defs()).size(), 350u);
 }
 
-TEST(ConfigTables, EveryDefaultPassesItsOwnCheckAndHasASentence) {
+TEST(ConfigTables, every_default_passes_its_own_check_and_has_a_sentence) {
   for (const Defs& defs : {topic_defs(), broker_defs()})
     for (const ConfigDef* def : all(defs)) {
       if (def->default_value) {
@@ -45,7 +43,7 @@ TEST(ConfigTables, EveryDefaultPassesItsOwnCheckAndHasASentence) {
     }
 }
 
-TEST(ConfigTables, SynonymsOfTopicConfigsAreBrokerConfigsOfOneType) {
+TEST(ConfigTables, synonyms_of_topic_configs_are_broker_configs_of_one_type) {
   for (const ConfigDef* def : all(topic_defs())) {
     if (std::string_view(def->synonym).empty()) continue;
     const ConfigDef* synonym = find_def(broker_defs(), def->synonym);
@@ -63,7 +61,7 @@ std::string problem(std::string_view key, std::string_view value) {
   return value_problem(*def, value);
 }
 
-TEST(ConfigValues, AreCheckedByTypeAndBounds) {
+TEST(ConfigValues, are_checked_by_type_and_bounds) {
   EXPECT_EQ(problem("retention.ms", "-1"), "");
   EXPECT_EQ(problem("retention.ms", " 5 "), "");
   EXPECT_NE(problem("retention.ms", "-2"), "");
@@ -87,7 +85,7 @@ TEST(ConfigValues, AreCheckedByTypeAndBounds) {
   EXPECT_NE(problem("log.dirs", std::string(20'000, 'x')), "");
 }
 
-TEST(ConfigValues, ProblemsNameTheKeyAndHideSecrets) {
+TEST(ConfigValues, problems_name_the_key_and_hide_secrets) {
   EXPECT_NE(problem("retention.ms", "x").find("retention.ms"), std::string::npos);
   const std::string secret = problem("ssl.key.password", std::string(20'000, 's'));
   EXPECT_EQ(secret.find("sss"), std::string::npos);
@@ -100,7 +98,7 @@ class Layers : public ::testing::Test {
   Sources sources{given, catalog, NodeId(1)};
 };
 
-TEST_F(Layers, TheNearestCounts) {
+TEST_F(Layers, the_nearest_counts) {
   EXPECT_EQ(broker_value(sources, "message.max.bytes"), "1048588");
   given["message.max.bytes"] = "100";
   EXPECT_EQ(broker_value(sources, "message.max.bytes"), "100");
@@ -112,7 +110,7 @@ TEST_F(Layers, TheNearestCounts) {
   EXPECT_EQ(topic_value(sources, {{"max.message.bytes", "400"}}, "max.message.bytes"), "400");
 }
 
-TEST_F(Layers, HoursAndMinutesOfTheStartCountWhereMillisecondsAreNotGiven) {
+TEST_F(Layers, hours_and_minutes_of_the_start_count_where_milliseconds_are_not_given) {
   EXPECT_EQ(topic_value(sources, {}, "retention.ms"), "604800000");
   given["log.retention.hours"] = "2";
   EXPECT_EQ(topic_value(sources, {}, "retention.ms"), "7200000");
@@ -125,37 +123,49 @@ TEST_F(Layers, HoursAndMinutesOfTheStartCountWhereMillisecondsAreNotGiven) {
   EXPECT_EQ(topic_value(sources, {}, "retention.ms"), "-1");
 }
 
-TEST_F(Layers, AStoredValueThatDoesNotParseCountsAsUnset) {
+TEST_F(Layers, a_stored_value_that_does_not_parse_counts_as_unset) {
   EXPECT_EQ(topic_value(sources, {{"max.message.bytes", "many"}}, "max.message.bytes"), "1048588");
 }
 
-TEST_F(Layers, SettingsAreParsedAgainOnlyWhenSomethingChanged) {
-  TopicSettingsCache cache;
-  const TopicId id = catalog.add_topic("t", 1);
-  EXPECT_EQ(cache.of(sources, *catalog.find(id)).batch_bytes_max, 1'048'588u);
-  catalog.find(id)->configs = {{"max.message.bytes", "9"}};
-  EXPECT_EQ(cache.of(sources, *catalog.find(id)).batch_bytes_max, 1'048'588u) << "same version";
-  ++catalog.find(id)->config_version;
-  EXPECT_EQ(cache.of(sources, *catalog.find(id)).batch_bytes_max, 9u);
-  catalog.find(id)->configs.clear();
-  ++catalog.find(id)->config_version;
-  catalog.change_broker_config(NodeId(-1), "message.max.bytes", "11");
-  EXPECT_EQ(cache.of(sources, *catalog.find(id)).batch_bytes_max, 11u);
+TEST(ConfigValues, what_would_delete_everything_or_lock_everybody_out_is_refused) {
+  for (const char* key : {"log.retention.ms", "log.retention.minutes", "log.retention.hours"}) {
+    EXPECT_TRUE(problem(key, "0").contains("-1 keeps them")) << key;
+    EXPECT_EQ(problem(key, "-2"), "") << key;
+  }
+  EXPECT_EQ(problem("retention.ms", "0"), "") << "a single topic may, as in Kafka";
+  EXPECT_NE(problem("max.connections", "0"), "");
+  EXPECT_NE(problem("max.connection.creation.rate", "0"), "");
+  EXPECT_NE(problem("log.roll.ms", "0"), "");
 }
 
-TEST_F(Layers, TopicSettingsOfEachKind) {
-  TopicSettings plain = parse_topic_settings(sources, {});
-  EXPECT_FALSE(plain.compact || plain.log_append_time || plain.codec);
-  EXPECT_TRUE(plain.remove_old);
-  TopicSettings other =
-      parse_topic_settings(sources, {{"cleanup.policy", "compact"},
-                                     {"compression.type", "zstd"},
-                                     {"compression.zstd.level", "7"},
-                                     {"message.timestamp.type", "LogAppendTime"}});
-  EXPECT_TRUE(other.compact && other.log_append_time);
-  EXPECT_FALSE(other.remove_old);
-  EXPECT_EQ(other.codec, codec::Codec::zstd);
-  EXPECT_EQ(other.codec_level, 7);
+TEST(ConfigValues, lists_must_be_well_formed) {
+  EXPECT_NE(problem("cleanup.policy", "compact,"), "");
+  EXPECT_EQ(problem("cleanup.policy", ""), "");
+  EXPECT_EQ(problem("max.connections.per.ip.overrides", "10.0.0.1:5, ::1:0"), "");
+  for (const char* bad : {"10.0.0.1", "10.0.0.1:-1", ":5", "a:b"})
+    EXPECT_NE(problem("max.connections.per.ip.overrides", bad), "") << bad;
+}
+
+TEST_F(Layers, every_negative_retention_of_a_broker_means_for_ever) {
+  for (const char* key : {"log.retention.ms", "log.retention.minutes", "log.retention.hours"}) {
+    given = {{key, "-2"}};
+    EXPECT_EQ(topic_value(sources, {}, "retention.ms"), "-1") << key;
+  }
+  given.clear();
+  catalog.change_broker_config(NodeId(-1), "log.retention.ms", "-2");
+  EXPECT_EQ(topic_value(sources, {}, "retention.ms"), "-1");
+}
+
+TEST_F(Layers, a_stored_retention_of_zero_for_all_topics_does_not_count) {
+  catalog.change_broker_config(NodeId(-1), "log.retention.ms", "0");
+  EXPECT_EQ(topic_value(sources, {}, "retention.ms"), "604800000");
+}
+
+// Retention reads plain digits only, and would apply its default of a week to anything else.
+TEST_F(Layers, stored_values_count_in_their_normal_form) {
+  EXPECT_EQ(topic_value(sources, {{"retention.ms", " -1"}}, "retention.ms"), "-1");
+  EXPECT_EQ(topic_value(sources, {{"retention.ms", "+9000000000"}}, "retention.ms"), "9000000000");
+  EXPECT_EQ(topic_value(sources, {{"cleanup.policy", "compact,"}}, "cleanup.policy"), "compact");
 }
 
 }  // namespace

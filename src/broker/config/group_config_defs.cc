@@ -75,6 +75,6 @@ constexpr ConfigDef kGroupRows[] = {
      Change::cluster_wide, "", "Time between reports of the offsets of tasks."},
 };
 
-std::span<const ConfigDef> group_table() { return kGroupRows; }
+Defs group_defs() { return kGroupRows; }
 
 }  // namespace weir::broker::config

@@ -22,8 +22,8 @@ bool is_bounded(std::string_view name) {
 }
 
 std::int32_t value_of(const Sources& sources, std::string_view group, std::string_view name) {
-  const auto& own = sources.catalog.resource_configs(state::ResourceType::group, group);
-  const std::string* set = state::find_config(own, name);
+  const auto& own = sources.catalog.resource_configs(api::ConfigResource::group, group);
+  const std::string* set = api::find_config(own, name);
   std::optional<std::int64_t> value = set ? parse_integer(*set) : std::nullopt;
   if (!value) return narrow<std::int32_t>(broker_integer(sources, "group." + std::string(name)));
   std::int64_t low = bound(sources, "min", name);
@@ -68,6 +68,12 @@ std::string group_value_problem(const Sources& sources, const ConfigDef& def,
   if (*number > bound(sources, "max", name))
     return name + " must be less than or equal to group.consumer.max." + rest;
   return "";
+}
+
+bool is_listed_only_when_set(const ConfigDef& def) {
+  const std::string_view name = def.name;
+  return name.ends_with(".assignor.offload.enable") || name == "streams.acceptable.recovery.lag" ||
+         name == "streams.num.warmup.replicas" || name == "streams.task.offset.interval.ms";
 }
 
 }  // namespace weir::broker::config

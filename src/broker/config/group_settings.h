@@ -2,6 +2,7 @@
 //
 // A group's own config wins over the brokers', within the bounds that the brokers' configs set
 // (`group.consumer.min.…`, `group.consumer.max.…`): bounds that were moved later count as well.
+// Tests: broker/handlers/consumer_groups_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ struct GroupSettings {
   std::int32_t heartbeat_interval_ms = 0;
   std::int32_t assignment_interval_ms = 0;
   std::int32_t members_max = 0;
-  /// The first one is for members that do not ask for one.
+  /// The first assignor serves members that do not name one.
   std::vector<std::string> assignors;
   bool may_upgrade = false;
   bool may_downgrade = false;
@@ -28,8 +29,11 @@ struct GroupSettings {
 
 GroupSettings group_settings(const Sources& sources, std::string_view group);
 
-/// Why a value that is good by itself cannot be set on a group; empty if it can.
+/// Returns why an otherwise valid value cannot be set on a group, or an empty text.
 std::string group_value_problem(const Sources& sources, const ConfigDef& def,
                                 std::string_view value);
+
+/// Kafka describes a few group configs only where the group sets them.
+bool is_listed_only_when_set(const ConfigDef& def);
 
 }  // namespace weir::broker::config

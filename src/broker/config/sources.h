@@ -1,8 +1,10 @@
 // Where the value of a config comes from, as Kafka layers it.
 //
-// A broker config: set for this broker, set for all brokers, given at the start, default. A topic
-// config: set on the topic, else the broker config that is its default. `Sources` borrows
-// everything it names; it is made anew for each use on the engine's loop.
+// For a broker config the first of these counts: the value set for this broker, the one set for all
+// brokers, the one given at the start, the default. For a topic config the topic's own value comes
+// before those. `Sources` borrows everything and is made anew for each use, on the engine's loop.
+// Values come in their normal form, however they were stored.
+// Tests: config_def_test.cc.
 #pragma once
 
 #include <map>
@@ -11,15 +13,15 @@
 #include <string_view>
 #include <vector>
 
+#include "api/catalog.h"
 #include "broker/config/config_def.h"
-#include "state/catalog.h"
 
 namespace weir::broker::config {
 
 /// Kafka options given at the start (`--set`, file, environment), by name.
 using StaticValues = std::map<std::string, std::string, std::less<>>;
 
-/// Values as DescribeConfigs sends them.
+/// The numbers are those that DescribeConfigs sends.
 enum class Source : std::int8_t {
   topic = 1,
   dynamic_broker = 2,
@@ -38,29 +40,31 @@ struct Layer {
 
 struct Sources {
   const StaticValues& given;
-  const state::Catalog& catalog;
+  const api::Catalog& catalog;
   NodeId node;
 };
 
-/// All values of a broker config, the one that counts first. A config that is not set and has no
-/// default gives nothing. Only what is set for all brokers where `cluster_only`.
+/// Lists all values of a broker config, beginning with the one that counts. With `cluster_only` it
+/// lists only the value that is set for all brokers.
 std::vector<Layer> broker_layers(const Sources& sources, const ConfigDef& def,
                                  bool cluster_only = false);
 
-/// The same of a topic config; `configs` are those set on the topic.
-std::vector<Layer> topic_layers(const Sources& sources, const state::ConfigMap& configs,
+/// Lists all values of a topic config; `configs` are those set on the topic.
+std::vector<Layer> topic_layers(const Sources& sources, const api::ConfigMap& configs,
                                 const ConfigDef& def);
 
-/// The same of something that has configs of its own and defaults, nothing between.
-std::vector<Layer> own_layers(const state::ConfigMap& configs, const ConfigDef& def, Source source);
+/// Lists all values of a config of any resource. Its own `configs` are marked with `source`.
+std::vector<Layer> own_layers(const Sources& sources, const api::ConfigMap& configs,
+                              const ConfigDef& def, Source source);
 
-/// The value that counts; nothing if there is none.
+/// These return the first valid value, if there is one.
+std::optional<std::string> first_usable(const ConfigDef& def, std::vector<Layer> layers);
 std::optional<std::string> broker_value(const Sources& sources, std::string_view name);
-std::optional<std::string> topic_value(const Sources& sources, const state::ConfigMap& configs,
+std::optional<std::string> topic_value(const Sources& sources, const api::ConfigMap& configs,
                                        std::string_view name);
 
-/// As above, for names of integer and boolean configs that have a default. A stored value that does
-/// not parse (another version wrote it) counts as unset.
+/// These read an integer or boolean config, which must have a default. A stored value that does not
+/// parse, because another release wrote it, counts as unset.
 std::int64_t broker_integer(const Sources& sources, std::string_view name);
 bool broker_boolean(const Sources& sources, std::string_view name);
 

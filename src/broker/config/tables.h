@@ -1,16 +1,15 @@
 // The pieces that the config tables are made of. Included by the tables and config_def.cc alone.
+// Tests: config_def_test.cc.
 #pragma once
 
 #include <cstdint>
 #include <limits>
-#include <span>
 
 #include "broker/config/config_def.h"
 
 namespace weir::broker::config {
 
 inline constexpr std::int64_t kMax64 = std::numeric_limits<std::int64_t>::max();
-inline constexpr std::int64_t kMax32 = std::numeric_limits<std::int32_t>::max();
 
 namespace checks {
 
@@ -31,19 +30,22 @@ constexpr Check one_of_any_case(const char* choices) {
 constexpr Check each_of(const char* choices) {
   return {.kind = Check::Kind::each_of, .choices = choices};
 }
+constexpr Check retention() { return {.kind = Check::Kind::retention}; }
+constexpr Check address_limits() { return {.kind = Check::Kind::address_limits}; }
 constexpr Check replicas() { return {.kind = Check::Kind::replicas}; }
 constexpr Check client_match() { return {.kind = Check::Kind::client_match}; }
 
 }  // namespace checks
 
-/// One per file; the order of the pieces is that of the names.
-std::span<const ConfigDef> topic_table();
-std::span<const ConfigDef> client_metrics_table();
-std::span<const ConfigDef> group_table();
-std::span<const ConfigDef> broker_a_to_f();
-std::span<const ConfigDef> broker_group();
-std::span<const ConfigDef> broker_i_to_p();
-std::span<const ConfigDef> broker_q_to_r();
-std::span<const ConfigDef> broker_s_to_u();
+/// Each subject of the broker configs has a file. `broker_defs` joins and sorts them.
+Defs broker_cluster_defs();
+Defs broker_group_defs();
+Defs broker_log_defs();
+Defs broker_metrics_defs();
+Defs broker_network_defs();
+Defs broker_replication_defs();
+Defs broker_security_defs();
+Defs broker_tiering_defs();
+Defs broker_transaction_defs();
 
 }  // namespace weir::broker::config

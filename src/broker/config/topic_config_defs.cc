@@ -65,7 +65,7 @@ constexpr ConfigDef kTopicTableRows[] = {
     {"max.decompressed.message.bytes", ConfigType::int32, "2147483639", range(1, 2'147'483'639),
      Change::cluster_wide, "max.decompressed.message.bytes",
      "Largest size of a batch after decompression that the broker accepts where it has to "
-     "decompress."},
+     "decompress. weir never takes more than 128 MiB."},
     {"max.message.bytes", ConfigType::int32, "1048588", at_least(0), Change::cluster_wide,
      "message.max.bytes", "Largest record batch, as sent by the producer and after compression."},
     {"message.timestamp.after.max.ms", ConfigType::int64, "3600000", at_least(0),
@@ -125,6 +125,6 @@ constexpr ConfigDef kTopicTableRows[] = {
      "Codec in which weir stores what producers sent uncompressed. Consumers get the batches as "
      "they were produced."},
 };
-std::span<const ConfigDef> topic_table() { return kTopicTableRows; }
+Defs topic_defs() { return kTopicTableRows; }
 
 }  // namespace weir::broker::config

@@ -1,24 +1,34 @@
-// 00 Produce, versions 3-13 (listed from 0 in ApiVersions; 0-2 are refused).
+// 00 Produce, versions 3-13.
 //
-// Serves: acks -1 and 1 alike, 0 without an answer (an error then closes the connection); topics by
-// id (13+); one batch of format 2 per partition, uncopied from the socket to the store; errors of
-// single records (8+); current leaders (10+) where a client must move; `timeout.ms`:
-// REQUEST_TIMED_OUT, and the batch may still land. LogAppendTime, `compression.type`, keys of
-// compacted topics, size and time limits by the topic's configs. One bad partition does not fail
-// the others; the good ones are one commit. Batches of one connection are appended in the order of
-// their requests, also where some take a detour over a worker. Not yet: transactional batches
-// (INVALID_TXN_STATE).
+//   v3   record batches of format 2; ApiVersions lists 0-2 as well, but they are refused
+//   v5   log start offset
+//   v7   zstd
+//   v8   error messages, and errors of single records
+//   v9   flexible encoding
+//   v10  the current leader, where a client must move
+//   v13  topics by id
+//
+// Acks -1 and 1 are served alike. Acks 0 gets no answer, so an error closes the connection. Each
+// partition brings one batch, which is not copied between socket and store. A bad partition fails
+// alone, and the good ones are one commit. When `timeout.ms` runs out the answer is
+// REQUEST_TIMED_OUT, and the batch may still land.
+//
+// The topic's configs decide on LogAppendTime, compression, keys, and limits of size and time. A
+// header's greatest timestamp is corrected where it cannot be right or the records are read anyway.
+// Transactional batches are refused with INVALID_TXN_STATE.
+#include <algorithm>
 #include <set>
 
+#include "broker/access/resolve.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/produce_check.h"
-#include "broker/limits.h"
-#include "broker/memory_budget.h"
+#include "broker/handlers/produce_settings.h"
 #include "broker/placement.h"
 #include "broker/refusal_text.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
+#include "broker/topic_names.h"
+#include "record/batch_view.h"
 #include "wire/produce.h"
 
 namespace weir::broker::handlers {
@@ -29,7 +39,7 @@ using Response = wire::ProduceResponse;
 
 bool acks_valid(std::int16_t acks) { return acks >= -1 && acks <= 1; }
 
-/// The part of the work that needs no state: on the lane.
+/// Makes the checks that need no state, and can therefore run on the lane.
 std::vector<ProducePart> check_all(const Request& request, std::int16_t version) {
   std::vector<ProducePart> parts;
   std::set<std::pair<std::pair<TopicId, std::string>, std::int32_t>> seen;
@@ -44,6 +54,8 @@ std::vector<ProducePart> check_all(const Request& request, std::int16_t version)
         part.refuse(KafkaError::invalid_required_acks, "acks must be -1, 0 or 1.");
       else if (!seen.emplace(std::pair(topic.topic_id, topic.name), partition.index).second)
         part.refuse(KafkaError::invalid_request, "the partition is named twice.");
+      else if (is_reserved_topic(topic.name))
+        part.refuse(KafkaError::invalid_topic_exception, "the name of the topic is reserved.");
       else
         check_batch(partition.records, version, part);
     }
@@ -51,85 +63,48 @@ std::vector<ProducePart> check_all(const Request& request, std::int16_t version)
   return parts;
 }
 
-bool locate(const Broker& broker, const Request& request, std::int16_t version, ProducePart& part) {
-  const auto& topic = request.topic_data[part.topic];
-  const std::int32_t index = topic.partition_data[part.partition].index;
-  const state::TopicInfo* found = version >= 13
-                                      ? broker.catalog().topic(topic.topic_id)
-                                      : broker.catalog().topic(std::string_view(topic.name));
-  if (!found || !has_partition(*found, index)) return false;
-  part.item.at = {found->id, PartitionIndex(index)};
+/// Without the right to its transactional id, a request is refused as a whole.
+void check_transactional_id(const Access& access, const Request& request,
+                            std::vector<ProducePart>& parts) {
+  const auto is_transactional = [](const ProducePart& part) {
+    return part.item.info.transactional;
+  };
+  if (!request.transactional_id && std::ranges::none_of(parts, is_transactional)) return;
+  const std::string_view id =
+      request.transactional_id ? *request.transactional_id : std::string_view();
+  const KafkaError denied = access.check(Operation::write, Resource::transactional_id(id));
+  if (denied == KafkaError::none) return;
+  for (ProducePart& part : parts) part.refuse(denied, kForbiddenText);
+}
+
+/// Finds the partition of each good part, or refuses it. Returns false if that takes a barrier.
+bool locate_all(const TopicView& topics, const Request& request, std::int16_t version,
+                std::vector<ProducePart>& parts) {
+  for (ProducePart& part : parts) {
+    if (!part.good()) continue;
+    const auto& asked = request.topic_data[part.topic];
+    const TopicKey key = version >= 13 ? TopicKey(asked.topic_id) : TopicKey(asked.name);
+    const Lookup found = topics.find(key, asked.partition_data[part.partition].index);
+    if (found.finding == Finding::needs_barrier) return false;
+    if (found)
+      part.item.at = found.at;
+    else if (found.finding == Finding::unknown)
+      part.refuse(found.error, "this broker knows no such partition.");
+    else
+      part.refuse(found.error, found.message);
+  }
   return true;
 }
 
-/// Finds each good part's partition; what is not there after a barrier is refused.
-rt::Task<void> locate_all(Broker& broker, const Request& request, std::int16_t version,
+/// Appends all good parts in one call, behind those of the connection's earlier requests.
+rt::Task<void> append_all(Broker& broker, rt::Turnstile::Ticket& ticket,
                           std::vector<ProducePart>& parts, MonoTime deadline) {
-  FreshLook fresh(broker, deadline);
-  for (ProducePart& part : parts) {
-    if (!part.good() || locate(broker, request, version, part)) continue;
-    const Result<void> barrier = co_await fresh.ensure();
-    if (locate(broker, request, version, part)) continue;
-    const bool unknown_id =
-        version >= 13 && !broker.catalog().topic(request.topic_data[part.topic].topic_id);
-    if (!barrier)
-      part.refuse(to_kafka(ApiClass::produce, barrier.error().code), barrier.error().message);
-    else
-      part.refuse(
-          unknown_id ? KafkaError::unknown_topic_id : KafkaError::unknown_topic_or_partition,
-          "this broker knows no such partition.");
-  }
-}
-
-/// Does the slow work of one part on a worker. How far its records unfold is known only by doing
-/// it, so memory is taken for what is usual, and more for the batch that turns out to be unusual.
-rt::Task<void> rework_within_memory(Broker& broker, const Rework& what,
-                                    config::TopicSettings settings, WallMillis now,
-                                    ProducePart& part, MonoTime deadline) {
-  SharedPool& pool = broker.memory().decode;
-  const std::size_t most = std::min(settings.records_bytes_max, pool.pool().bytes_max());
-  settings.records_bytes_max =
-      std::min(most, std::max(kDecodedBytesMin, part.item.batch.size() * kDecodedRatio));
-  for (;;) {
-    // The decoder's buffer grows by doubling, and what is compressed again needs a place, too.
-    const std::size_t bytes = std::min(2 * settings.records_bytes_max, pool.pool().bytes_max());
-    if (!co_await pool.reserve(broker.loop(), bytes, deadline))
-      co_return part.refuse(KafkaError::request_timed_out,
-                            "no memory came free in time to look into the batch.");
-    const bool enough = co_await rt::run_blocking(
-        broker.loop(), broker.workers(), [&] { return rework(what, settings, now, part); });
-    pool.pool().release(bytes);
-    if (enough) co_return;
-    if (settings.records_bytes_max == most) co_return refuse_large_records(part, most);
-    settings.records_bytes_max = std::min(most, settings.records_bytes_max * kDecodedRatio);
-  }
-}
-
-/// Applies the topics' configs; slow work is done on workers, one batch after another.
-rt::Task<void> apply_all(Broker& broker, std::vector<ProducePart>& parts, MonoTime deadline) {
-  const WallMillis now = broker.loop().wall_now();
-  for (ProducePart& part : parts) {
-    if (!part.good()) continue;
-    const state::TopicInfo* topic = broker.catalog().topic(part.item.at.topic);
-    // Deleted a moment ago: the engine will say so.
-    if (!topic) continue;
-    const config::TopicSettings settings = broker.settings_of(*topic);
-    const Rework what = apply_settings(settings, now, part);
-    if (part.good() && what.any())
-      co_await rework_within_memory(broker, what, settings, now, part, deadline);
-  }
-}
-
-/// In its turn, and all good parts in one call.
-rt::Task<void> append_all(Broker& broker, const RequestContext& context,
-                          std::vector<ProducePart>& parts, MonoTime deadline) {
-  std::vector<engine::ProduceItem> items;
+  std::vector<api::ProduceItem> items;
   for (const ProducePart& part : parts)
     if (part.good()) items.push_back(part.item);
-  Turnstile& order = context.connection.produce_order;
-  co_await order.enter(context.ticket);
-  // Who waits behind runs only when this task has suspended, and by then its items are queued.
-  order.leave(context.ticket);
+  co_await ticket.wait_for_turn();
+  // The next request runs only when this task has suspended, and by then its items are queued.
+  ticket.leave();
   if (items.empty()) co_return;
   auto outcomes = co_await broker.engine().produce(std::move(items), deadline);
   std::size_t next = 0;
@@ -137,18 +112,30 @@ rt::Task<void> append_all(Broker& broker, const RequestContext& context,
     if (part.good()) part.outcome = std::move(outcomes.at(next++));
 }
 
+/// A repeated batch has the time at which it was appended first, which only its header knows.
+rt::Task<void> date_repeated(Broker& broker, ProducePart& part, MonoTime deadline) {
+  part.log_append_time_ms = -1;
+  const auto found = co_await broker.engine().fetch(
+      {{part.item.at, part.outcome.base_offset, 1}},
+      {.bytes_min = 0, .bytes_max = 1, .deadline = deadline}, nullptr);
+  if (found.front().records.empty()) co_return;
+  const auto first = record::BatchView::front_of(found.front().records.parts().front().view());
+  if (first && first->base_offset() == part.outcome.base_offset &&
+      first->timestamp_type() == record::TimestampType::log_append_time)
+    part.log_append_time_ms = first->max_timestamp().value;
+}
+
 /// Turns what the engine said into the part's error.
-void judge(std::int16_t version, ProducePart& part) {
+void refuse_if_failed(std::int16_t version, ProducePart& part) {
   if (!part.good() || part.outcome.ok()) return;
   if (part.outcome.failure) {
     part.refuse(to_kafka(ApiClass::produce, part.outcome.failure->code),
                 part.outcome.failure->message + ".");
     return;
   }
-  const state::Refusal refusal = part.outcome.refusal;
+  const api::Refusal refusal = part.outcome.refusal;
   KafkaError error = to_kafka(ApiClass::produce, refusal);
-  if (refusal == state::Refusal::unknown_topic && version >= 13)
-    error = KafkaError::unknown_topic_id;
+  if (refusal == api::Refusal::unknown_topic && version >= 13) error = KafkaError::unknown_topic_id;
   if (error != KafkaError::none) part.refuse(error, refusal_text(refusal));
 }
 
@@ -173,11 +160,11 @@ Response build(const Broker& broker, const RequestContext& context, const Reques
   for (const auto& topic : request.topic_data)
     response.responses.push_back({.name = topic.name, .topic_id = topic.topic_id});
   for (ProducePart& part : parts) {
-    judge(context.version, part);
+    refuse_if_failed(context.version, part);
     const auto& asked = request.topic_data[part.topic].partition_data[part.partition];
     auto& row = response.responses[part.topic].partition_responses.emplace_back();
     row.index = asked.index;
-    row.error_code = context.tell(part.error);
+    row.error_code = context.code_of(part.error);
     row.base_offset = part.good() ? part.outcome.base_offset.value : -1;
     row.log_start_offset = part.outcome.log_start.value;
     row.log_append_time_ms = part.good() ? part.log_append_time_ms : -1;
@@ -190,6 +177,28 @@ Response build(const Broker& broker, const RequestContext& context, const Reques
   return response;
 }
 
+rt::Task<Response> handle(Broker& broker, const RequestContext& context, const Request& request,
+                          std::vector<ProducePart>& parts) {
+  rt::Turnstile::Ticket ticket(context.connection.queue_order);
+  const MonoTime deadline =
+      deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
+  const Access access(broker, context, deadline);
+  check_transactional_id(access, request, parts);
+  TopicView topics(access, Operation::write);
+  if (!locate_all(topics, request, context.version, parts)) {
+    using Topic = Request::TopicProduceData;
+    co_await topics.refresh(names_of(request.topic_data, &Topic::name, &Topic::partition_data,
+                                     &Request::PartitionProduceData::index));
+    locate_all(topics, request, context.version, parts);
+  }
+  co_await apply_topic_configs(broker, ticket, parts, topics, deadline);
+  co_await append_all(broker, ticket, parts, deadline);
+  for (ProducePart& part : parts)
+    if (part.outcome.base_offset.value >= 0 && part.outcome.base_offset < part.end_before)
+      co_await date_repeated(broker, part, deadline);
+  co_return build(broker, context, request, parts);
+}
+
 const ProducePart* first_bad(const std::vector<ProducePart>& parts) {
   for (const ProducePart& part : parts)
     if (!part.good()) return &part;
@@ -200,18 +209,12 @@ const ProducePart* first_bad(const std::vector<ProducePart>& parts) {
 
 rt::Task<Reply> produce(Broker& broker, RequestContext& context, SharedBytes body) {
   Request request;
-  auto decoded = decode_request(request, std::move(body), context.version);
-  std::vector<ProducePart> parts;
-  if (decoded) parts = check_all(request, context.version);
+  if (auto decoded = co_await decode_request(broker, context, std::move(body), request); !decoded)
+    co_return undecodable(decoded.error());
+  std::vector<ProducePart> parts = check_all(request, context.version);
   co_await rt::resume_on(broker.loop());
-  const MonoTime deadline =
-      deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
-  co_await locate_all(broker, request, context.version, parts, deadline);
-  co_await apply_all(broker, parts, deadline);
-  co_await append_all(broker, context, parts, deadline);
-  Response response = build(broker, context, request, parts);
+  const Response response = co_await handle(broker, context, request, parts);
   co_await rt::resume_on(*context.connection.lane);
-  if (!decoded) co_return undecodable(decoded.error());
   if (request.acks != 0) co_return encode_reply(response, context);
   const ProducePart* bad = first_bad(parts);
   if (bad == nullptr) co_return Reply::silent();

@@ -1,12 +1,20 @@
 // 01 Fetch, versions 4-18.
 //
-// Serves: long-polls (max_wait, min_bytes), limits with the first batch always (the engine's rule),
-// fetch sessions (7+, KIP-227; fetch_session.h), topic ids (13+), leader epochs (9+,
-// docs/design.md, 12), isolation levels with aborted transactions, current leader (12+) and its
-// endpoint (16+) where a client must move. An error of one partition answers the whole request at
-// once. Preferred read replica: never (Metadata already names a leader in the client's zone).
-// Diverging epochs: never, for no end is ever truncated. A parked fetch ends when its connection
-// does.
+//   v4   isolation levels and aborted transactions
+//   v5   log start offset
+//   v7   fetch sessions (KIP-227, fetch_session.h)
+//   v9   the leader epoch that the client knows
+//   v11  the rack of the client
+//   v12  flexible encoding; the current leader, where a client must move
+//   v13  topics by id
+//   v16  the endpoint of that leader
+//
+// A fetch parks until it has `min_bytes`, `max_wait_ms` is over, a partition has an error, or its
+// connection ends. The first batch is sent whatever the limits are. While memory is short, answers
+// are smaller and come earlier (docs/adr/0005).
+//
+// There is never a preferred read replica, because Metadata already names a leader in the client's
+// zone, and never a diverging epoch, because no end is ever truncated.
 #include "broker/deadlines.h"
 #include "broker/handlers/fetch_plan.h"
 #include "broker/handlers/handlers.h"
@@ -21,62 +29,87 @@ using Request = wire::FetchRequest;
 using Response = wire::FetchResponse;
 using Answer = Response::PartitionData;
 
+/// A partition that is being fetched takes so many times what it takes in a session.
+constexpr std::size_t kWorkPerSessionBytes = 3;
+/// How long a fetch may park with memory that others need, and wait for memory for its answer.
+constexpr Duration kParkedWhenCrowdedMax = 250ms;
+constexpr Duration kOutWaitMax = 2s;
+
+std::size_t work_bytes(Broker& broker, const Request& request) {
+  std::size_t named = 0;
+  for (const auto& topic : request.topics)
+    named += topic.partitions.size() * FetchSession::bytes_of_partition(topic.topic);
+  for (const auto& topic : request.forgotten_topics_data)
+    named += topic.partitions.size() * FetchSession::bytes_of_partition(topic.topic);
+  return kWorkPerSessionBytes * (named + broker.fetch_sessions().bytes_of(request.session_id));
+}
+
+/// An answer takes half of what is free, so that slow readers leave some to others, but always
+/// enough to be worth a load.
+std::int64_t answer_bytes_max(const MemoryPool& out) {
+  const std::size_t free = out.bytes_max() - std::min(out.used(), out.bytes_max());
+  return static_cast<std::int64_t>(std::max(free / 2, out.bytes_max() / 4));
+}
+
 std::uint32_t positive(std::int64_t value) {
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(value, 0, INT32_MAX));
 }
 
-engine::FetchOptions options_of(const Broker& broker, const RequestContext& context,
-                                const Request& request, bool at_once) {
+api::FetchOptions options_of(Broker& broker, const RequestContext& context, const Request& request,
+                             bool at_once) {
   const std::uint32_t most =
-      positive(config::broker_integer(broker.config_sources(), "fetch.max.bytes"));
-  engine::FetchOptions options;
+      positive(std::min(config::broker_integer(broker.config_sources(), "fetch.max.bytes"),
+                        answer_bytes_max(broker.memory().out.pool())));
+  api::FetchOptions options;
   options.bytes_max = std::min(positive(request.max_bytes), most);
   options.bytes_min = std::min(positive(request.min_bytes), options.bytes_max);
-  options.isolation = request.isolation_level == 1 ? engine::Isolation::read_committed
-                                                   : engine::Isolation::read_uncommitted;
+  options.isolation = request.isolation_level == 1 ? api::Isolation::read_committed
+                                                   : api::Isolation::read_uncommitted;
   options.deadline = at_once ? context.arrived
                              : deadline_of(context.api_key, context.arrived,
                                            std::max<std::int64_t>(request.max_wait_ms, 0));
+  if (!context.work.empty() && broker.memory().work_is_crowded())
+    options.deadline = std::min(options.deadline, broker.loop().now() + kParkedWhenCrowdedMax);
   return options;
 }
 
 /// Fetches what can be fetched; the other asks have their errors already.
-rt::Task<std::vector<engine::FetchedPartition>> read(Broker& broker, const RequestContext& context,
-                                                     const Request& request,
-                                                     const std::vector<ResolvedAsk>& asks) {
-  std::vector<engine::FetchItem> items;
+rt::Task<std::vector<api::FetchedPartition>> read(Broker& broker, const RequestContext& context,
+                                                  const Request& request,
+                                                  const std::vector<ResolvedAsk>& asks) {
+  std::vector<api::FetchItem> items;
   bool errors = false;
   for (const ResolvedAsk& ask : asks) {
     errors |= ask.error != KafkaError::none;
     if (ask.error != KafkaError::none) continue;
     items.push_back({ask.at, Offset(ask.ask.offset), positive(ask.ask.bytes_max)});
   }
-  if (items.empty() && errors) co_return std::vector<engine::FetchedPartition>();
+  if (items.empty() && errors) co_return std::vector<api::FetchedPartition>();
   co_return co_await broker.engine().fetch(std::move(items),
                                            options_of(broker, context, request, errors),
                                            &context.connection.cancelled);
 }
 
-KafkaError error_of(const engine::FetchedPartition& got, bool by_id) {
+KafkaError error_of(const api::FetchedPartition& got, bool by_id) {
   if (got.failure) return to_kafka(ApiClass::fetch, got.failure->code);
-  if (got.refusal == state::Refusal::unknown_topic && by_id) return KafkaError::unknown_topic_id;
+  if (got.refusal == api::Refusal::unknown_topic && by_id) return KafkaError::unknown_topic_id;
   return to_kafka(ApiClass::fetch, got.refusal);
 }
 
-void fill_records(const Request& request, engine::FetchedPartition& got, Answer& answer) {
+void fill_records(const Request& request, api::FetchedPartition& got, Answer& answer) {
   answer.high_watermark = got.info.end.value;
   answer.last_stable_offset = got.info.last_stable.value;
   answer.log_start_offset = got.info.start.value;
   answer.records = std::move(got.records);
   if (request.isolation_level != 1) return;
   answer.aborted_transactions.emplace();
-  for (const engine::AbortedTransaction& aborted : got.aborted)
+  for (const api::AbortedTransaction& aborted : got.aborted)
     answer.aborted_transactions->push_back({aborted.producer.value, aborted.first_offset.value});
 }
 
 void fill_error(const RequestContext& context, const Placement& placement, const ResolvedAsk& ask,
                 KafkaError error, Response& response, Answer& answer) {
-  answer.error_code = context.tell(error);
+  answer.error_code = context.code_of(error);
   answer.high_watermark = -1;
   answer.records = BytesChain();
   const bool must_move =
@@ -110,16 +143,18 @@ void append(Response& response, const FetchKey& key, Answer answer) {
   response.responses.back().partitions.push_back(std::move(answer));
 }
 
-struct Outcome {
+struct Fetched {
   Response response;
   std::size_t record_bytes = 0;
+  /// Some partition has records behind the offset that was asked for.
+  bool behind = false;
 };
 
-Outcome build(Broker& broker, const RequestContext& context, const Request& request,
+Fetched build(Broker& broker, const RequestContext& context, const Request& request,
               const FetchPlan& plan, std::span<const ResolvedAsk> asks,
-              std::vector<engine::FetchedPartition> got, const std::optional<std::string>& zone) {
+              std::vector<api::FetchedPartition> got, const std::optional<std::string>& zone) {
   const Placement placement(broker.engine(), context.connection.listener, zone);
-  Outcome out;
+  Fetched out;
   out.response.session_id = plan.session ? plan.session->id() : 0;
   std::size_t next = 0;
   for (const ResolvedAsk& ask : asks) {
@@ -127,9 +162,10 @@ Outcome build(Broker& broker, const RequestContext& context, const Request& requ
     answer.aborted_transactions.reset();
     KafkaError error = ask.error;
     if (error == KafkaError::none) {
-      engine::FetchedPartition& part = got.at(next++);
+      api::FetchedPartition& part = got.at(next++);
       error = error_of(part, context.version >= 13);
       if (error == KafkaError::none) fill_records(request, part, answer);
+      out.behind |= error == KafkaError::none && ask.ask.offset < part.info.last_stable.value;
     }
     if (error != KafkaError::none) fill_error(context, placement, ask, error, out.response, answer);
     const bool told =
@@ -142,30 +178,33 @@ Outcome build(Broker& broker, const RequestContext& context, const Request& requ
 }
 
 /// Holds the pool *out* for the records, or drops them: the client then asks again.
-rt::Task<PoolHold> hold_memory(Broker& broker, const RequestContext& context, Outcome& outcome) {
+rt::Task<PoolHold> hold_memory(Broker& broker, const RequestContext& context, Fetched& fetched) {
   SharedPool& out = broker.memory().out;
-  const MonoTime deadline = broker.loop().now() + 1s;
-  if (outcome.record_bytes == 0) co_return PoolHold();
-  if (!context.connection.cancelled &&
-      co_await out.reserve(broker.loop(), outcome.record_bytes, deadline))
-    co_return PoolHold(out.pool(), outcome.record_bytes);
-  for (auto& topic : outcome.response.responses)
+  if (fetched.record_bytes == 0 && !fetched.behind) co_return PoolHold();
+  // The cache counts these bytes, too, so a very large batch need not wait for an empty pool.
+  const std::size_t bytes = std::min(fetched.record_bytes, out.pool().bytes_max() / 2);
+  if (!context.connection.cancelled) {
+    if (bytes > 0 && co_await out.reserve(broker.loop(), bytes, broker.loop().now() + kOutWaitMax))
+      co_return PoolHold(out.pool(), bytes);
+    broker.memory().note_shortage(broker.loop().now());
+  }
+  for (auto& topic : fetched.response.responses)
     for (Answer& answer : topic.partitions) answer.records = BytesChain();
   co_return PoolHold();
 }
 
-rt::Task<Outcome> handle(Broker& broker, const RequestContext& context, const Request& request) {
+rt::Task<Fetched> handle(Broker& broker, const RequestContext& context, const Request& request) {
   FetchPlan plan = broker.fetch_sessions().plan(session_request(request, context.version),
                                                 broker.loop().now(), broker.random().next());
   if (plan.error != KafkaError::none) {
-    Outcome out;
-    out.response.error_code = context.tell(plan.error);
+    Fetched out;
+    out.response.error_code = context.code_of(plan.error);
     co_return out;
   }
   // What the client says of its place counts more than a guess by its id.
   const std::optional<std::string> zone =
       request.rack_id.empty() || context.zone ? context.zone : std::optional(request.rack_id);
-  const auto asks = co_await resolve(broker, context, plan.asks, zone);
+  const auto asks = co_await resolve_asks(broker, context, plan.asks, zone);
   auto got = co_await read(broker, context, request, asks);
   co_return build(broker, context, request, plan, asks, std::move(got), zone);
 }
@@ -174,13 +213,19 @@ rt::Task<Outcome> handle(Broker& broker, const RequestContext& context, const Re
 
 rt::Task<Reply> fetch(Broker& broker, RequestContext& context, SharedBytes body) {
   Request request;
-  if (auto decoded = decode_request(request, std::move(body), context.version); !decoded)
+  if (auto decoded = co_await decode_request(broker, context, std::move(body), request); !decoded)
     co_return undecodable(decoded.error());
   co_await rt::resume_on(broker.loop());
-  Outcome outcome = co_await handle(broker, context, request);
-  PoolHold hold = co_await hold_memory(broker, context, outcome);
+  if (auto room =
+          co_await take_work_room(broker, context, broker.loop(), work_bytes(broker, request));
+      !room) {
+    co_await rt::resume_on(*context.connection.lane);
+    co_return Reply::close(room.error().message);
+  }
+  Fetched fetched = co_await handle(broker, context, request);
+  PoolHold hold = co_await hold_memory(broker, context, fetched);
   co_await rt::resume_on(*context.connection.lane);
-  Reply reply = encode_reply(outcome.response, context);
+  Reply reply = encode_reply(fetched.response, context);
   reply.hold = std::move(hold);
   co_return reply;
 }

@@ -1,18 +1,24 @@
 // 02 ListOffsets, versions 1-11.
 //
-// Serves: -1 latest (the last stable offset for read_committed), -2 earliest, -3 max timestamp
-// (7+), -4 earliest local (8+; the start, for all data is "local"), -5 latest tiered (9+) and -6
-// earliest pending upload (11): offset -1, as a Kafka without remote storage; a timestamp from 0
-// on: the first record at or after it, -1 and -1 if there is none. A special value below its
-// version: UNSUPPORTED_VERSION. Everything is said after a barrier. Leader epochs as docs/design.md
-// section 12. A partition named twice: INVALID_REQUEST.
+//   v1   latest (-1), earliest (-2), or the first record at or after a timestamp
+//   v2   isolation level: for read_committed, latest is the last stable offset
+//   v4   leader epochs
+//   v6   flexible encoding
+//   v7   greatest timestamp (-3)
+//   v8   earliest local (-4), which is the start, because all data counts as local
+//   v9   latest tiered (-5), which is -1 as in a Kafka without remote storage
+//   v10  time-out
+//   v11  earliest pending upload (-6), which is -1 as well
+//
+// Everything is said after a barrier. If no record matches, offset and timestamp are -1. A special
+// value below its version is UNSUPPORTED_VERSION; a partition named twice is INVALID_REQUEST.
 #include <set>
 
+#include "broker/access/resolve.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/handlers.h"
 #include "broker/placement.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
 #include "wire/list_offsets.h"
 
 namespace weir::broker::handlers {
@@ -45,7 +51,7 @@ std::int16_t first_version(std::int64_t timestamp) {
 
 /// Searches that the engine has to make, and where their answers go.
 struct Searches {
-  std::vector<engine::TimestampQuery> queries;
+  std::vector<api::TimestampQuery> queries;
   std::vector<std::pair<std::size_t, std::size_t>> places;
 };
 
@@ -53,24 +59,20 @@ struct Work {
   Broker& broker;
   const RequestContext& context;
   const Request& request;
-  const Result<void>& barrier;
+  const TopicView& topics;
   std::set<std::pair<std::string, std::int32_t>> seen;
 };
 
-/// none, or why the partition cannot be asked.
-KafkaError check(Work& work, const Placement& placement, const state::TopicInfo* topic,
+/// Returns why the partition cannot be asked, or `none`.
+KafkaError check(Work& work, const Placement& placement, const Lookup& found,
                  const std::string& name, const Request::ListOffsetsPartition& asked) {
   if (!work.seen.emplace(name, asked.partition_index).second) return KafkaError::invalid_request;
   if (work.context.version < first_version(asked.timestamp)) return KafkaError::unsupported_version;
-  if (!work.barrier) return to_kafka(ApiClass::fetch, work.barrier.error().code);
-  if (!topic || !has_partition(*topic, asked.partition_index))
-    return KafkaError::unknown_topic_or_partition;
-  return placement.check_epoch({topic->id, PartitionIndex(asked.partition_index)},
-                               asked.current_leader_epoch);
+  return found ? placement.check_epoch(found.at, asked.current_leader_epoch) : found.error;
 }
 
 /// Answers from the state; false if it takes a search.
-bool answer_special(const Work& work, const state::PartitionInfo& info, std::int64_t timestamp,
+bool answer_special(const Work& work, const api::PartitionInfo& info, std::int64_t timestamp,
                     Answer& answer) {
   const bool committed = work.request.isolation_level == 1;
   switch (timestamp) {
@@ -86,35 +88,31 @@ bool answer_special(const Work& work, const state::PartitionInfo& info, std::int
 Response answer_all(Work& work, Searches& searches) {
   const Placement placement(work.broker.engine(), work.context.connection.listener,
                             work.context.zone);
-  const state::Catalog& catalog = work.broker.catalog();
   Response response;
   for (const Request::ListOffsetsTopic& asked_topic : work.request.topics) {
-    const state::TopicInfo* topic = catalog.topic(asked_topic.name);
     auto& out = response.topics.emplace_back();
     out.name = asked_topic.name;
     for (const Request::ListOffsetsPartition& asked : asked_topic.partitions) {
       Answer& answer = out.partitions.emplace_back();
       answer.partition_index = asked.partition_index;
-      const KafkaError error = check(work, placement, topic, asked_topic.name, asked);
-      answer.error_code = work.context.tell(error);
+      const Lookup found = work.topics.find(asked_topic.name, asked.partition_index);
+      const KafkaError error = check(work, placement, found, asked_topic.name, asked);
+      answer.error_code = work.context.code_of(error);
       if (error != KafkaError::none) continue;
       if (work.context.version >= 4) answer.leader_epoch = placement.epoch().value;
-      const state::PartitionRef at{topic->id, PartitionIndex(asked.partition_index)};
-      const auto info = catalog.partition(at);
-      ENSURE(info.has_value());
-      if (answer_special(work, *info, asked.timestamp, answer)) continue;
-      searches.queries.push_back({at, asked.timestamp});
+      if (answer_special(work, work.topics.partition(found), asked.timestamp, answer)) continue;
+      searches.queries.push_back({found.at, asked.timestamp});
       searches.places.emplace_back(response.topics.size() - 1, out.partitions.size() - 1);
     }
   }
   return response;
 }
 
-void fill(const RequestContext& context, const engine::TimestampAnswer& found, Answer& answer) {
+void fill(const RequestContext& context, const api::TimestampAnswer& found, Answer& answer) {
   if (!found.ok()) {
     const KafkaError error = found.failure ? to_kafka(ApiClass::fetch, found.failure->code)
                                            : to_kafka(ApiClass::fetch, found.refusal);
-    answer.error_code = context.tell(error);
+    answer.error_code = context.code_of(error);
     answer.leader_epoch = -1;
     return;
   }
@@ -126,8 +124,12 @@ void fill(const RequestContext& context, const engine::TimestampAnswer& found, A
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   const MonoTime deadline = deadline_of(context.api_key, context.arrived,
                                         context.version >= 10 ? request.timeout_ms : -1);
-  const Result<void> barrier = co_await broker.engine().barrier(deadline);
-  Work work{broker, context, request, barrier, {}};
+  using Topic = Request::ListOffsetsTopic;
+  Names names = names_of(request.topics, &Topic::name, &Topic::partitions,
+                         &Request::ListOffsetsPartition::partition_index);
+  const TopicView topics = co_await resolve_fresh(Access(broker, context, deadline),
+                                                  std::move(names), Operation::describe);
+  Work work{.broker = broker, .context = context, .request = request, .topics = topics};
   Searches searches;
   Response response = answer_all(work, searches);
   if (searches.queries.empty()) co_return response;

@@ -1,20 +1,24 @@
 // 03 Metadata, versions 0-13.
 //
-// Serves: all topics, topics by name, topics by id (10+). An unknown topic is said to be unknown
-// only after a barrier; a barrier that fails is LEADER_NOT_AVAILABLE, which no client takes for a
-// deletion. Auto-creation where request (4+) and `auto.create.topics.enable` allow it, with
-// `num.partitions` and `default.replication.factor`. Leaders in the client's zone, never -1;
-// replicas = isr; the controller is this broker. Reserved names are absent. Where there is no
-// memory for the answer: LEADER_NOT_AVAILABLE, which clients retry. Authorized operations: "not
-// computed" until there are ACLs.
-#include "broker/deadlines.h"
+//   v0   topics by name; an empty list means all
+//   v1   null means all topics; racks; the controller, which is this broker
+//   v2   cluster id
+//   v4   the client may forbid auto-creation
+//   v7   leader epochs
+//   v8   authorized operations
+//   v9   flexible encoding
+//   v10  topics by id
+//
+// Leaders are in the client's zone and never -1, and all replicas are in sync. Reserved names are
+// absent. Unknown topics are created if the request and `auto.create.topics.enable` allow it. If
+// the barrier fails or the answer finds no memory, the error is LEADER_NOT_AVAILABLE, which clients
+// retry and none takes for a deletion.
+#include "broker/access/resolve.h"
 #include "broker/handlers/auto_create.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/partition_layout.h"
 #include "broker/handlers/repeated.h"
-#include "broker/limits.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
 #include "broker/topic_names.h"
 #include "wire/metadata.h"
 
@@ -26,7 +30,7 @@ using Response = wire::MetadataResponse;
 using Topic = Response::MetadataResponseTopic;
 using Asked = Request::MetadataRequestTopic;
 
-Topic describe(const Placement& placement, const state::TopicInfo& topic) {
+Topic describe(const Placement& placement, const api::TopicInfo& topic) {
   Topic out{.name = topic.name, .topic_id = topic.id};
   out.partitions.reserve(static_cast<std::size_t>(topic.partitions));
   for (std::int32_t p = 0; p < topic.partitions; ++p) {
@@ -42,88 +46,66 @@ Topic describe(const Placement& placement, const state::TopicInfo& topic) {
 }
 
 Topic refused(const RequestContext& context, const Asked& asked, KafkaError error) {
-  Topic out{.error_code = context.tell(error), .name = asked.name, .topic_id = asked.topic_id};
+  Topic out{.error_code = context.code_of(error), .name = asked.name, .topic_id = asked.topic_id};
   // A name is nullable only from 12 on.
   if (context.version < 12 && !out.name) out.name = std::string();
   return out;
 }
 
-const state::TopicInfo* find(const Broker& broker, const Asked& asked) {
-  return find_topic(broker.catalog(), asked.topic_id, asked.name.value_or(""));
-}
-
-KafkaError absent(const Asked& asked, const Result<void>& barrier) {
-  if (asked.topic_id.is_nil() && !topic_name_problem(asked.name.value_or("")).empty())
-    return KafkaError::invalid_topic_exception;
-  if (!barrier) return to_kafka(ApiClass::metadata, barrier.error().code);
-  return asked.topic_id.is_nil() ? KafkaError::unknown_topic_or_partition
-                                 : KafkaError::unknown_topic_id;
-}
-
-/// Names that are unknown after a barrier and may be created.
-std::vector<std::string> creatable(const Broker& broker, const std::vector<Asked>& asked) {
-  std::vector<std::string> names;
-  for (const Asked& item : asked)
-    if (item.topic_id.is_nil() && !find(broker, item) && names.size() < kAutoCreateTopicsMax &&
-        topic_name_problem(item.name.value_or("")).empty() && !is_reserved_topic(*item.name))
-      names.push_back(*item.name);
-  return names;
-}
-
-bool is_missing(const Broker& broker, const std::vector<Asked>& asked) {
-  for (const Asked& item : asked)
-    if (!find(broker, item)) return true;
-  return false;
+KafkaError why_absent(const api::NamedTopic& named, const Lookup& found) {
+  const bool invalid = found.finding != Finding::forbidden && named.id.is_nil() &&
+                       !topic_name_problem(named.name).empty();
+  return invalid ? KafkaError::invalid_topic_exception : found.error;
 }
 
 void fill_cluster(const Broker& broker, const Placement& placement, Response& response) {
   for (const VisibleBroker& node : placement.visible())
     response.brokers.push_back(
         {.node_id = node.id.value, .host = node.host, .port = node.port, .rack = node.rack});
-  response.cluster_id = broker.catalog().cluster_id();
+  response.cluster_id = broker.cluster_id();
   response.controller_id = broker.engine().node_id().value;
 }
 
-std::size_t answer_bytes(const state::TopicInfo& topic) {
+std::size_t answer_bytes(const api::TopicInfo& topic) {
   // Both lists of replicas, before and after encoding.
-  const std::size_t replicas = static_cast<std::size_t>(topic.replication_factor) * 16;
+  const std::size_t replicas = replicas_listed(topic.replication_factor) * 16;
   return static_cast<std::size_t>(topic.partitions) *
          (sizeof(Response::MetadataResponsePartition) + 64 + replicas);
 }
 
-std::size_t answer_bytes(const Broker& broker, bool all, const std::vector<Asked>& asked) {
+std::size_t answer_bytes(const TopicView& topics, bool all, const Names& names) {
   std::size_t bytes = 0;
-  const auto add = [&](const state::TopicInfo& topic) {
+  const auto add = [&](const api::TopicInfo& topic) {
     bytes += answer_bytes(topic);
     return true;
   };
-  if (all) broker.catalog().visit_topics("", add);
-  for (const Asked& item : asked)
-    if (const state::TopicInfo* topic = find(broker, item)) add(*topic);
+  if (all) topics.visit("", add);
+  for (const api::NamedTopic& named : names)
+    if (const Lookup found = topics.find(key_of(named))) add(*found.topic);
   return bytes;
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
                           AnswerRoom& room) {
-  const MonoTime deadline = deadline_of(context.api_key, context.arrived);
+  const Access access(broker, context);
   const bool all = !request.topics || (context.version == 0 && request.topics->empty());
   std::vector<Asked> asked = request.topics.value_or(std::vector<Asked>());
-  fold_repeated(asked,
-                [](const Asked& item) { return std::pair(item.topic_id, item.name.value_or("")); });
-  Result<void> barrier;
+  merge_repeated(
+      asked, [](const Asked& item) { return std::pair(item.topic_id, item.name.value_or("")); });
+  Names names;
+  names.reserve(asked.size());
+  for (const Asked& item : asked)
+    names.push_back({.name = item.name.value_or(""), .id = item.topic_id});
+  const TopicView topics = co_await resolve(access, names, Operation::describe);
   CreationErrors failed;
-  if (!all && is_missing(broker, asked)) {
-    FreshLook fresh(broker, deadline);
-    barrier = co_await fresh.ensure();
-    if (barrier && request.allow_auto_topic_creation)
-      failed = co_await auto_create(broker, creatable(broker, asked), deadline);
-  }
-  const bool fits = co_await room.take(answer_bytes(broker, all, asked));
+  if (request.allow_auto_topic_creation && topics.barrier_has_run())
+    failed = co_await auto_create(access, topics, names);
+  const bool fits = co_await room.take(answer_bytes(topics, all, names));
   // No suspension from here on: the placement is a view.
   const Placement placement(broker.engine(), context.connection.listener, context.zone);
   Response response;
   fill_cluster(broker, placement, response);
-  const auto add = [&](const state::TopicInfo& topic) {
+  const auto add = [&](const api::TopicInfo& topic) {
     if (placement.known() && fits)
       response.topics.push_back(describe(placement, topic));
     else
@@ -131,17 +113,23 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
                                         KafkaError::leader_not_available));
     return true;
   };
-  if (all) broker.catalog().visit_topics("", add);
-  for (const Asked& item : asked) {
-    const state::TopicInfo* topic = find(broker, item);
-    if (topic) {
-      add(*topic);
+  if (all) topics.visit("", add);
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const Lookup found = topics.find(key_of(names[i]));
+    if (found) {
+      add(*found.topic);
       continue;
     }
-    const auto why = failed.find(item.name.value_or(""));
-    response.topics.push_back(
-        refused(context, item, why == failed.end() ? absent(item, barrier) : why->second));
+    const auto why = failed.find(names[i].name);
+    response.topics.push_back(refused(
+        context, asked[i], why == failed.end() ? why_absent(names[i], found) : why->second));
   }
+  if (request.include_cluster_authorized_operations)
+    response.cluster_authorized_operations = access.operations_on(Resource::cluster());
+  if (request.include_topic_authorized_operations)
+    for (Topic& topic : response.topics)
+      topic.topic_authorized_operations =
+          access.operations_on(Resource::topic(topic.name.value_or("")));
   co_return response;
 }
 

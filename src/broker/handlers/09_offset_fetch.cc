@@ -1,13 +1,19 @@
 // 09 OffsetFetch, versions 1-10.
 //
-// Serves: one group (1-7) or several with errors of their own (8+); named partitions, or all that
-// the group has (null, 2+); topics by name (1-9) or id (10); member and epoch (9+) where the group
-// has the consumer protocol. Offset -1 where nothing was committed, whether or not the topic
-// exists; an unknown topic id: UNKNOWN_TOPIC_ID. `require_stable` (7+): UNSTABLE_OFFSET_COMMIT
-// where a transaction may still change the offset. Everything is said after a barrier. A group
-// named twice is answered once, with all that was asked of it; one for whose answer there is no
-// memory: COORDINATOR_LOAD_IN_PROGRESS, which clients retry.
-#include "broker/deadlines.h"
+//   v1   named partitions of one group
+//   v2   null means all partitions; an error for the group
+//   v5   leader epochs
+//   v6   flexible encoding
+//   v7   `require_stable`: UNSTABLE_OFFSET_COMMIT where a transaction may still change the offset
+//   v8   several groups
+//   v9   member and epoch, which are checked in groups of the consumer protocol
+//   v10  topics by id
+//
+// Everything is said after a barrier. The offset is -1 where nothing was committed, whether or not
+// a topic has that name; an unknown id is UNKNOWN_TOPIC_ID. A group named twice is answered once,
+// with all that was asked of it. If the store is away or the answer finds no memory, the group and
+// each named partition get COORDINATOR_LOAD_IN_PROGRESS.
+#include "api/offsets.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/repeated.h"
@@ -27,8 +33,8 @@ struct Asked {
   std::string group;
   std::optional<std::string> member;
   std::int32_t epoch = -1;
-  /// Nothing: all.
-  std::optional<std::vector<AskedTopic>> topics;
+  /// Without a list, all offsets of the group are wanted.
+  std::optional<Names> topics;
   Resolved resolved;
 
   KafkaError error = KafkaError::none;
@@ -36,7 +42,7 @@ struct Asked {
 
   void add_from(Asked& later) {
     if (!topics || !later.topics) return topics.reset();
-    for (AskedTopic& topic : *later.topics) topics->push_back(std::move(topic));
+    for (api::NamedTopic& topic : *later.topics) topics->push_back(std::move(topic));
   }
 };
 
@@ -65,20 +71,21 @@ std::vector<Asked> groups_of(Request& request, std::int16_t version) {
   return groups;
 }
 
-/// Each group, topic and partition once, whatever the request repeats.
-void fold(std::vector<Asked>& groups) {
-  fold_repeated(
+/// Leaves each group, topic and partition once, whatever the request repeats.
+void merge_groups(std::vector<Asked>& groups) {
+  merge_repeated(
       groups, [](const Asked& asked) { return asked.group; },
       [](Asked& first, Asked& later) { first.add_from(later); });
   for (Asked& asked : groups)
     if (asked.topics)
-      fold_topics(
-          *asked.topics, [](const AskedTopic& topic) { return std::pair(topic.id, topic.name); },
-          &AskedTopic::partitions);
+      merge_repeated_topics(
+          *asked.topics,
+          [](const api::NamedTopic& topic) { return std::pair(topic.id, topic.name); },
+          &api::NamedTopic::partitions);
 }
 
-engine::OffsetsQuery query_of(const Asked& asked) {
-  engine::OffsetsQuery query{asked.group, asked.member, asked.epoch, std::nullopt};
+api::OffsetsQuery query_of(const Asked& asked) {
+  api::OffsetsQuery query{asked.group, asked.member, asked.epoch, std::nullopt};
   if (!asked.topics) return query;
   query.partitions.emplace();
   for (const auto& partitions : asked.resolved)
@@ -88,10 +95,10 @@ engine::OffsetsQuery query_of(const Asked& asked) {
 
 Response::OffsetFetchResponsePartitions answer_one(const RequestContext& context, bool stable,
                                                    std::int32_t index,
-                                                   engine::CommittedOffset& offset) {
+                                                   api::CommittedOffset& offset) {
   Response::OffsetFetchResponsePartitions out{.partition_index = index, .committed_offset = -1};
   if (offset.unstable && stable) {
-    out.error_code = context.tell(KafkaError::unstable_offset_commit);
+    out.error_code = context.code_of(KafkaError::unstable_offset_commit);
     return out;
   }
   out.committed_offset = offset.offset;
@@ -100,12 +107,12 @@ Response::OffsetFetchResponsePartitions answer_one(const RequestContext& context
   return out;
 }
 
-/// The named partitions, in their order.
-void answer_named(const RequestContext& context, bool stable, engine::FetchedOffsets& found,
+/// Answers the named partitions in their order.
+void answer_named(const RequestContext& context, bool stable, api::FetchedOffsets& found,
                   Asked& asked) {
   std::size_t next = 0;
   for (std::size_t t = 0; t < asked.topics->size(); ++t) {
-    const AskedTopic& topic = (*asked.topics)[t];
+    const api::NamedTopic& topic = (*asked.topics)[t];
     Topics& out = asked.answer.emplace_back(Topics{.name = topic.name, .topic_id = topic.id});
     for (std::size_t p = 0; p < topic.partitions.size(); ++p) {
       auto& answer = out.partitions.emplace_back(
@@ -113,15 +120,15 @@ void answer_named(const RequestContext& context, bool stable, engine::FetchedOff
       const KafkaError error = asked.resolved[t][p].error;
       // A name that nobody knows has no offset; an id must be looked up again.
       if (error != KafkaError::none && error != KafkaError::unknown_topic_or_partition)
-        answer.error_code = context.tell(error);
+        answer.error_code = context.code_of(error);
     }
   }
 }
 
-void answer_all(const Broker& broker, const RequestContext& context, bool stable,
-                engine::FetchedOffsets& found, Asked& asked) {
-  for (engine::CommittedOffset& offset : found.offsets) {
-    const state::TopicInfo* topic = broker.catalog().topic(offset.at.topic);
+void answer_all(const TopicView& topics, const RequestContext& context, bool stable,
+                api::FetchedOffsets& found, Asked& asked) {
+  for (api::CommittedOffset& offset : found.offsets) {
+    const api::TopicInfo* topic = topics.find(offset.at.topic).topic;
     if (topic == nullptr) continue;
     if (asked.answer.empty() || asked.answer.back().topic_id != topic->id)
       asked.answer.push_back(Topics{.name = topic->name, .topic_id = topic->id});
@@ -142,51 +149,64 @@ void flatten(const RequestContext& context, Asked& asked, Response& response) {
                                 .metadata = std::move(partition.metadata),
                                 .error_code = partition.error_code});
   }
-  response.error_code = context.tell(asked.error);
-  if (asked.error == KafkaError::none || context.version > 1 || !asked.topics) return;
-  for (const AskedTopic& topic : *asked.topics) {
-    auto& out = response.topics.emplace_back();
-    out.name = topic.name;
+  response.error_code = context.code_of(asked.error);
+}
+
+/// Repeats the group's error for each partition that was named. Version 1 has no other place for
+/// it, and aiokafka takes an answer without rows for "nothing committed", whatever its error.
+void refuse_named(Asked& asked) {
+  if (!asked.topics) return;
+  for (const api::NamedTopic& topic : *asked.topics) {
+    Topics& out = asked.answer.emplace_back(Topics{.name = topic.name, .topic_id = topic.id});
     for (std::int32_t index : topic.partitions)
       out.partitions.push_back(
           {.partition_index = index, .committed_offset = -1, .error_code = code(asked.error)});
   }
 }
 
-/// From the state as it is, so after a barrier.
-rt::Task<void> answer_group(Broker& broker, const RequestContext& context, bool stable,
+/// Answers from the state as it is; the caller has run a barrier.
+rt::Task<void> answer_group(const Access& access, const TopicView& topics, bool stable,
                             AnswerRoom& room, Asked& asked) {
-  const engine::GroupApi& groups = broker.engine().groups();
-  const engine::OffsetsQuery query = query_of(asked);
-  if (!co_await room.take(groups.offsets_bytes(query))) {
+  const Broker& broker = access.broker();
+  const RequestContext& context = access.context();
+  const api::OffsetApi& offsets = broker.engine().offsets();
+  if (asked.topics) asked.resolved = find_partitions(topics, *asked.topics);
+  const api::OffsetsQuery query = query_of(asked);
+  if (!co_await room.take(offsets.offsets_bytes(query))) {
     asked.error = KafkaError::coordinator_load_in_progress;
     co_return;
   }
-  engine::FetchedOffsets found = groups.read_offsets(query);
-  asked.error = error_of(found);
+  api::FetchedOffsets found = offsets.read_offsets(query);
+  asked.error = error_of(context, found);
   if (asked.error != KafkaError::none) co_return;
   if (asked.topics)
     answer_named(context, stable, found, asked);
   else
-    answer_all(broker, context, stable, found, asked);
+    answer_all(topics, context, stable, found, asked);
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
                           AnswerRoom& room) {
-  const MonoTime deadline = deadline_of(context.api_key, context.arrived);
+  const Access access(broker, context);
   std::vector<Asked> groups = groups_of(request, context.version);
-  fold(groups);
-  for (Asked& asked : groups)
-    if (asked.topics) asked.resolved = co_await resolve(broker, *asked.topics, deadline);
-  // An older offset than what was committed elsewhere would be read twice.
-  const Result<void> proved = co_await broker.engine().barrier(deadline);
+  merge_groups(groups);
+  Names names;
   for (Asked& asked : groups) {
-    asked.error = check_group_id(asked.group);
-    if (asked.error != KafkaError::none) continue;
-    if (proved)
-      co_await answer_group(broker, context, request.require_stable, room, asked);
-    else
-      asked.error = to_kafka(ApiClass::coordinator, proved.error().code);
+    asked.error = check_group(access, Operation::describe, asked.group);
+    if (asked.error == KafkaError::none && asked.topics)
+      names.insert(names.end(), asked.topics->begin(), asked.topics->end());
+  }
+  // An older offset than what was committed elsewhere would be read twice. The same barrier serves
+  // for the topics: Java throws if a single partition says "try again".
+  const TopicView topics = co_await resolve_fresh(access, std::move(names), Operation::describe);
+  for (Asked& asked : groups) {
+    if (asked.error == KafkaError::none && topics.barrier_failure())
+      asked.error = to_kafka(ApiClass::offset_fetch, topics.barrier_failure()->code);
+    if (asked.error == KafkaError::none)
+      co_await answer_group(access, topics, request.require_stable, room, asked);
+    if (asked.error == KafkaError::coordinator_load_in_progress ||
+        (asked.error != KafkaError::none && context.version == 1))
+      refuse_named(asked);
   }
   Response response;
   if (context.version < 8) {
@@ -196,7 +216,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   for (Asked& asked : groups)
     response.groups.push_back({.group_id = std::move(asked.group),
                                .topics = std::move(asked.answer),
-                               .error_code = context.tell(asked.error)});
+                               .error_code = context.code_of(asked.error)});
   co_return response;
 }
 

@@ -1,9 +1,15 @@
 // 10 FindCoordinator, versions 0-6.
 //
-// Serves: key types group (0), transaction (1) and share (2), one key (0-3) or many (4+). The
-// answer is a hint by rendezvous hash that keeps a group's traffic together; any broker serves any
-// group. Unknown key types: INVALID_REQUEST. Share keys need version 6. Before this broker is
-// registered: COORDINATOR_NOT_AVAILABLE, which clients retry. A key named twice is answered once.
+//   v0  one group
+//   v1  key types: group (0) and transaction (1)
+//   v3  flexible encoding
+//   v4  several keys; one that is named twice is answered once
+//   v6  key type share (2)
+//
+// The answer is a hint that keeps a group's traffic together; any broker serves any group. Until
+// this broker is registered it says COORDINATOR_NOT_AVAILABLE, which clients retry.
+#include "broker/access/access.h"
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/repeated.h"
 #include "broker/placement.h"
@@ -24,22 +30,42 @@ bool is_key_type(std::int8_t type, std::int16_t version) {
   return type == kGroup || type == kTransaction || (type == kShare && version >= 6);
 }
 
-Response::Coordinator find_one(const RequestContext& context, const Placement& placement,
-                               std::int8_t type, const std::string& key) {
+/// The group's name may hold colons itself, so the key is read from its end.
+bool is_share_key(std::string_view key) {
+  constexpr std::size_t kTopicIdChars = 22;
+  const std::size_t last = key.rfind(':');
+  return last != std::string_view::npos && last > kTopicIdChars + 1 &&
+         key.rfind(':', last - 1) == last - kTopicIdChars - 1 &&
+         config::parse_integer(key.substr(last + 1));
+}
+
+KafkaError check_right(const Access& access, std::int8_t type, std::string_view key) {
+  if (type == kShare) return access.check(Operation::cluster_action, Resource::cluster());
+  return access.check(Operation::describe,
+                      type == kGroup ? Resource::group(key) : Resource::transactional_id(key));
+}
+
+Response::Coordinator find_one(const Access& access, const Placement& placement, std::int8_t type,
+                               const std::string& key) {
+  const RequestContext& context = access.context();
   Response::Coordinator out{.key = key, .node_id = -1, .port = -1};
   out.error_message = std::nullopt;
   const auto refuse = [&](KafkaError error, std::string message) {
-    out.error_code = context.tell(error);
+    out.error_code = context.code_of(error);
     out.error_message = std::move(message);
     return out;
   };
   if (!is_key_type(type, context.version))
     return refuse(KafkaError::invalid_request,
                   "unknown key type " + std::to_string(static_cast<int>(type)));
-  if (!placement.known())
-    return refuse(KafkaError::coordinator_not_available, "this broker is still starting");
+  if (const KafkaError denied = check_right(access, type, key); denied != KafkaError::none)
+    return refuse(denied, kForbiddenText);
+  if (type == kShare && !is_share_key(key))
+    return refuse(KafkaError::invalid_request, "a share key is group:topic id:partition");
+  const KafkaError not_now = to_kafka(ApiClass::coordinator, ErrorCode::unavailable);
+  if (!placement.known()) return refuse(not_now, "this broker is still starting");
   const auto broker = placement.find(placement.coordinator(key));
-  if (!broker) return refuse(KafkaError::coordinator_not_available, "no coordinator is known");
+  if (!broker) return refuse(not_now, "no coordinator is known");
   out.node_id = broker->id.value;
   out.host = broker->host;
   out.port = broker->port;
@@ -49,14 +75,15 @@ Response::Coordinator find_one(const RequestContext& context, const Placement& p
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   const std::optional<std::string> no_zone;
   const Placement placement(broker.engine(), context.connection.listener, no_zone);
+  const Access access(broker, context);
   Response response;
   if (context.version >= 4) {
-    fold_repeated(request.coordinator_keys, [](const std::string& key) { return key; });
+    merge_repeated(request.coordinator_keys, [](const std::string& key) { return key; });
     for (const std::string& key : request.coordinator_keys)
-      response.coordinators.push_back(find_one(context, placement, request.key_type, key));
+      response.coordinators.push_back(find_one(access, placement, request.key_type, key));
     co_return response;
   }
-  Response::Coordinator one = find_one(context, placement, request.key_type, request.key);
+  Response::Coordinator one = find_one(access, placement, request.key_type, request.key);
   response.error_code = one.error_code;
   response.error_message = std::move(one.error_message);
   response.node_id = one.node_id;

@@ -1,11 +1,15 @@
 // 11 JoinGroup, versions 0-9.
 //
-// Serves: new members, who must come again with the id they are given from version 4 on
-// (MEMBER_ID_REQUIRED, KIP-394); static members (5+, KIP-345) with `skip_assignment` for a leader
-// that comes back (9+); the answer when the join completes, on whichever broker waits for it.
-// INVALID_GROUP_ID for an empty id, INVALID_SESSION_TIMEOUT outside of `group.min.` and
-// `group.max.session.timeout.ms`, INCONSISTENT_GROUP_PROTOCOL, GROUP_MAX_SIZE_REACHED
-// (`group.max.size`). In version 0 the session time-out is the rebalance time-out.
+//   v0  the session time-out also is the rebalance time-out
+//   v1  rebalance time-out
+//   v4  a new member comes again with the id it is given (MEMBER_ID_REQUIRED, KIP-394)
+//   v5  static members (KIP-345)
+//   v6  flexible encoding
+//   v7  protocol type in the answer
+//   v9  `skip_assignment` for a static leader that comes back
+//
+// The answer comes when the join completes, on whichever broker waits for it. The configs
+// `group.min.session.timeout.ms`, `group.max.session.timeout.ms` and `group.max.size` apply.
 #include <algorithm>
 
 #include "broker/deadlines.h"
@@ -25,8 +29,10 @@ std::int32_t option(const Broker& broker, std::string_view name) {
   return static_cast<std::int32_t>(std::clamp<std::int64_t>(value, 0, INT32_MAX));
 }
 
-KafkaError check(const Broker& broker, const Request& request) {
-  if (check_group_id(request.group_id) != KafkaError::none) return KafkaError::invalid_group_id;
+KafkaError check(const Broker& broker, const RequestContext& context, const Request& request) {
+  const KafkaError refused =
+      check_group(Access(broker, context), Operation::read, request.group_id);
+  if (refused != KafkaError::none) return refused;
   if (request.session_timeout_ms < option(broker, "group.min.session.timeout.ms") ||
       request.session_timeout_ms > option(broker, "group.max.session.timeout.ms"))
     return KafkaError::invalid_session_timeout;
@@ -35,8 +41,8 @@ KafkaError check(const Broker& broker, const Request& request) {
   return KafkaError::none;
 }
 
-engine::JoinRequest join_of(Broker& broker, const RequestContext& context, Request& request) {
-  engine::JoinRequest join;
+api::JoinRequest join_of(Broker& broker, const RequestContext& context, Request& request) {
+  api::JoinRequest join;
   join.new_member = new_member_id(broker, context, request.group_instance_id);
   join.group = std::move(request.group_id);
   join.member = request.member_id;
@@ -56,7 +62,7 @@ engine::JoinRequest join_of(Broker& broker, const RequestContext& context, Reque
   return join;
 }
 
-void fill(const RequestContext& context, engine::JoinAnswer& answer, Response& response) {
+void fill(const RequestContext& context, api::JoinAnswer& answer, Response& response) {
   response.generation_id = answer.generation;
   response.protocol_type = std::move(answer.protocol_type);
   response.protocol_name = std::move(answer.protocol_name);
@@ -66,7 +72,7 @@ void fill(const RequestContext& context, engine::JoinAnswer& answer, Response& r
   if (!told) return;
   response.leader = std::move(answer.leader);
   response.skip_assignment = answer.skip_assignment;
-  for (engine::JoinedMember& member : answer.members)
+  for (api::JoinedMember& member : answer.members)
     response.members.push_back({.member_id = std::move(member.id),
                                 .group_instance_id = std::move(member.instance),
                                 .metadata = std::move(member.metadata)});
@@ -75,20 +81,21 @@ void fill(const RequestContext& context, engine::JoinAnswer& answer, Response& r
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   Response response;
   response.member_id = request.member_id;
-  if (const KafkaError error = check(broker, request); error != KafkaError::none) {
-    response.error_code = context.tell(error);
+  if (const KafkaError error = check(broker, context, request); error != KafkaError::none) {
+    response.error_code = context.code_of(error);
     co_return response;
   }
   const std::int64_t patience_ms =
       std::int64_t{std::max(request.rebalance_timeout_ms, 0)} + request.session_timeout_ms;
   const MonoTime deadline = deadline_of(context.api_key, context.arrived, patience_ms);
-  engine::JoinAnswer answer = co_await broker.engine().groups().join(
+  api::JoinAnswer answer = co_await broker.engine().groups().join(
       join_of(broker, context, request), deadline, &context.connection.cancelled);
   if (answer.member_id_required) {
-    response.error_code = context.tell(KafkaError::member_id_required);
+    response.error_code = context.code_of(KafkaError::member_id_required);
     response.member_id = answer.member;
   } else if (!answer.ok()) {
-    response.error_code = context.tell(error_of(answer));
+    log_if_too_large(broker, context, answer);
+    response.error_code = context.code_of(error_of(context, answer));
   } else {
     fill(context, answer, response);
   }

@@ -1,8 +1,12 @@
 // 12 Heartbeat, versions 0-4.
 //
-// Serves: answered from the state as it is here; costs no request to the store, but for what it
-// has to refuse: ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID come after a barrier.
-// REBALANCE_IN_PROGRESS while a rebalance is prepared.
+//   v0  member and generation
+//   v3  static members
+//   v4  flexible encoding
+//
+// A heartbeat is answered from this broker's state and costs no request to the store. Only
+// ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID and FENCED_INSTANCE_ID are said after a barrier. While a
+// rebalance is prepared, the answer is REBALANCE_IN_PROGRESS.
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
@@ -17,15 +21,17 @@ using Response = wire::HeartbeatResponse;
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   Response response;
-  if (check_group_id(request.group_id) != KafkaError::none) {
-    response.error_code = context.tell(KafkaError::invalid_group_id);
+  const KafkaError refused =
+      check_group(Access(broker, context), Operation::read, request.group_id);
+  if (refused != KafkaError::none) {
+    response.error_code = context.code_of(refused);
     co_return response;
   }
-  engine::MemberId from{std::move(request.group_id), std::move(request.member_id),
-                        std::move(request.group_instance_id), request.generation_id};
-  const engine::GroupOutcome outcome = co_await broker.engine().groups().heartbeat(
+  api::MemberId from{std::move(request.group_id), std::move(request.member_id),
+                     std::move(request.group_instance_id), request.generation_id};
+  const api::Outcome outcome = co_await broker.engine().groups().heartbeat(
       std::move(from), deadline_of(context.api_key, context.arrived));
-  response.error_code = context.tell(error_of(outcome));
+  response.error_code = context.code_of(error_of(context, outcome));
   co_return response;
 }
 

@@ -1,9 +1,11 @@
 // 14 SyncGroup, versions 0-5.
 //
-// Serves: the leader's assignments; each member's own, when it is there. ILLEGAL_GENERATION,
-// UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS while a rebalance is prepared (also
-// for a request that was parked then), INCONSISTENT_GROUP_PROTOCOL where type or name (5+) are not
-// the group's.
+//   v0  the leader brings all assignments, and each member waits for its own
+//   v3  static members
+//   v4  flexible encoding
+//   v5  protocol type and name, which must be the group's (INCONSISTENT_GROUP_PROTOCOL)
+//
+// While a rebalance is prepared the answer is REBALANCE_IN_PROGRESS, also for a parked request.
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
@@ -18,22 +20,29 @@ using Response = wire::SyncGroupResponse;
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   Response response;
-  if (check_group_id(request.group_id) != KafkaError::none) {
-    response.error_code = context.tell(KafkaError::invalid_group_id);
+  const KafkaError refused =
+      check_group(Access(broker, context), Operation::read, request.group_id);
+  if (refused != KafkaError::none) {
+    response.error_code = context.code_of(refused);
     co_return response;
   }
-  engine::SyncRequest sync;
+  if (context.version >= 5 && (!request.protocol_type || !request.protocol_name)) {
+    response.error_code = context.code_of(KafkaError::inconsistent_group_protocol);
+    co_return response;
+  }
+  api::SyncRequest sync;
   sync.from = {std::move(request.group_id), std::move(request.member_id),
                std::move(request.group_instance_id), request.generation_id};
   sync.protocol_type = std::move(request.protocol_type);
   sync.protocol_name = std::move(request.protocol_name);
   for (Request::SyncGroupRequestAssignment& one : request.assignments)
     sync.assignments.emplace_back(std::move(one.member_id), std::move(one.assignment));
-  engine::SyncAnswer answer = co_await broker.engine().groups().sync(
+  api::SyncAnswer answer = co_await broker.engine().groups().sync(
       std::move(sync), deadline_of(context.api_key, context.arrived),
       &context.connection.cancelled);
   if (!answer.ok()) {
-    response.error_code = context.tell(error_of(answer));
+    log_if_too_large(broker, context, answer);
+    response.error_code = context.code_of(error_of(context, answer));
     co_return response;
   }
   response.protocol_type = std::move(answer.protocol_type);

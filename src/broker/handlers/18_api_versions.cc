@@ -1,14 +1,15 @@
-// 18 ApiVersions, versions 0-5 (KIP-35, KIP-511, KIP-1242).
+// 18 ApiVersions, versions 0-5.
 //
-// Serves: the handler table and nothing else; Produce is listed from 0 for librdkafka. Features
-// (3+): those whose APIs are served, in force at the folded position. A version that we do not have
-// is answered in version 0 with UNSUPPORTED_VERSION and the one row of ApiVersions, on an open
-// connection; the response header is always version 0. Client software name and version (3+) are
-// checked and kept. A request that names another cluster or node (5+) meant somebody else:
-// REBOOTSTRAP_REQUIRED.
+//   v0  the rows of the handler table (KIP-35); Produce is listed from 0 for librdkafka
+//   v3  flexible encoding; features; name and version of the client's software (KIP-511)
+//   v5  REBOOTSTRAP_REQUIRED if the client means another cluster or node (KIP-1242)
+//
+// A version that we do not have is answered in version 0, with UNSUPPORTED_VERSION and the one row
+// of ApiVersions, and the connection stays open. The response header always has version 0.
 #include "broker/features.h"
 #include "broker/handlers/handlers.h"
 #include "broker/limits.h"
+#include "broker/placement.h"
 #include "broker/serve.h"
 #include "wire/api_table.h"
 #include "wire/api_versions.h"
@@ -43,6 +44,17 @@ KafkaError check(const RequestContext& context, const wire::ApiVersionsRequest& 
   return KafkaError::none;
 }
 
+/// Brokers with a shared identity stand behind one address, which leads to any of them.
+bool means_another(const Broker& broker, const RequestContext& context,
+                   const wire::ApiVersionsRequest& request) {
+  if (!request.cluster_id) return false;
+  if (*request.cluster_id != broker.cluster_id()) return true;
+  const Placement placement(broker.engine(), context.connection.listener, context.zone);
+  const NodeId self = broker.engine().node_id();
+  return request.node_id >= 0 && request.node_id != self.value && placement.find(self) &&
+         !placement.shared();
+}
+
 void add_features(const Broker& broker, wire::ApiVersionsResponse& response) {
   for (const Feature& feature : features_of(broker)) {
     response.supported_features.push_back({.name = std::string(feature.name),
@@ -52,36 +64,38 @@ void add_features(const Broker& broker, wire::ApiVersionsResponse& response) {
                                            .max_version_level = feature.level,
                                            .min_version_level = feature.level});
   }
-  response.finalized_features_epoch =
-      static_cast<std::int64_t>(broker.engine().status().folded.value);
+  response.finalized_features_epoch = static_cast<std::int64_t>(broker.engine().folded().value);
 }
 
 }  // namespace
 
 rt::Task<Reply> api_versions(Broker& broker, RequestContext& context, SharedBytes body) {
   wire::ApiVersionsRequest request;
-  if (auto decoded = decode_request(request, std::move(body), context.version); !decoded)
+  if (auto decoded = co_await decode_request(broker, context, std::move(body), request); !decoded)
     co_return undecodable(decoded.error());
   wire::ApiVersionsResponse response;
-  const KafkaError error = check(context, request);
-  response.error_code = context.tell(error);
+  KafkaError error = check(context, request);
+  if (error == KafkaError::none && context.version >= 3) {
+    co_await rt::resume_on(broker.loop());
+    if (means_another(broker, context, request))
+      error = KafkaError::rebootstrap_required;
+    else
+      add_features(broker, response);
+    co_await rt::resume_on(*context.connection.lane);
+  }
+  response.error_code = context.code_of(error);
   if (error == KafkaError::none) {
     context.connection.software_name = request.client_software_name;
     context.connection.software_version = request.client_software_version;
     for (const HandlerRow& row : broker.table().rows)
       response.api_keys.push_back(row_of(*wire::find_api(row.key)));
-    if (context.version >= 3) {
-      co_await rt::resume_on(broker.loop());
-      add_features(broker, response);
-      co_await rt::resume_on(*context.connection.lane);
-    }
   }
   co_return encode_reply(response, context);
 }
 
 Reply refuse_api_versions(const HandlerTable&, const RequestContext& context) {
   wire::ApiVersionsResponse response;
-  response.error_code = context.tell(KafkaError::unsupported_version);
+  response.error_code = context.code_of(KafkaError::unsupported_version);
   response.api_keys.push_back(row_of(*wire::find_api(kKey)));
   RequestContext first(context.connection, context.metrics);
   first.api_key = kKey;

@@ -1,12 +1,16 @@
 // 19 CreateTopics, versions 2-7.
 //
-// Serves: partitions and replication factor (-1 = the broker's default), manual assignments (they
-// only say how many partitions and replicas: weir places leaders itself), configs (validated;
-// INVALID_CONFIG names the key), `validate_only`, several topics in one commit, effective configs
-// in the answer (5+), topic ids (7+). A name given twice in one request: INVALID_REQUEST for each.
-// Existing names are refused by the fold, never from an old state. Reserved names: refused.
+//   v2  partitions, replication factor, assignments, configs, `validate_only`
+//   v5  flexible encoding; counts and effective configs in the answer
+//   v7  topic ids in the answer
+//
+// The topics of a request share a commit. A count of -1 means the broker's default. Manual
+// assignments only say how many partitions and replicas there are, because weir places leaders
+// itself. A name given twice gets one row with INVALID_REQUEST, and reserved names are refused. An
+// existing name is TOPIC_ALREADY_EXISTS whatever else is wrong, and never from an old state.
 #include <algorithm>
 
+#include "broker/access/resolve.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/create_topics_check.h"
 #include "broker/handlers/handlers.h"
@@ -26,20 +30,19 @@ using Rows = std::vector<Response::CreatableTopicConfigs>;
 /// share all but their own few.
 Rows rows_of_defaults(const Broker& broker) {
   Rows rows;
-  for (const auto& piece : config::topic_defs())
-    for (const config::ConfigDef& def : piece) {
-      const auto layers = config::topic_layers(broker.config_sources(), {}, def);
-      auto& row = rows.emplace_back();
-      row.name = def.name;
-      row.value = layers.empty() ? std::nullopt : layers.front().value;
-      row.config_source = static_cast<std::int8_t>(layers.empty() ? config::Source::defaults
-                                                                  : layers.front().source);
-      row.is_sensitive = def.sensitive();
-    }
+  for (const config::ConfigDef& def : config::topic_defs()) {
+    const auto layers = config::topic_layers(broker.config_sources(), {}, def);
+    auto& row = rows.emplace_back();
+    row.name = def.name;
+    row.value = layers.empty() ? std::nullopt : layers.front().value;
+    row.config_source =
+        static_cast<std::int8_t>(layers.empty() ? config::Source::defaults : layers.front().source);
+    row.is_sensitive = def.sensitive();
+  }
   return rows;
 }
 
-void describe(const engine::NewTopic& topic, const Rows& defaults,
+void describe(const api::NewTopic& topic, const Rows& defaults,
               Response::CreatableTopicResult& out) {
   out.num_partitions = topic.partitions;
   out.replication_factor = topic.replication_factor;
@@ -52,12 +55,12 @@ void describe(const engine::NewTopic& topic, const Rows& defaults,
   }
 }
 
-void judge(const engine::CreateTopicOutcome& outcome, CheckedTopic& topic) {
+void refuse_if_failed(const api::CreateTopicOutcome& outcome, CheckedTopic& topic) {
   if (outcome.ok()) return;
   if (outcome.failure)
     return topic.refuse(to_kafka(ApiClass::admin, outcome.failure->code),
                         outcome.failure->message + ".");
-  const bool exists = outcome.refusal == state::Refusal::topic_exists;
+  const bool exists = outcome.refusal == api::Refusal::topic_exists;
   topic.refuse(
       to_kafka(ApiClass::admin, outcome.refusal),
       exists ? "Topic '" + topic.topic.name + "' already exists." : refusal_text(outcome.refusal));
@@ -66,7 +69,7 @@ void judge(const engine::CreateTopicOutcome& outcome, CheckedTopic& topic) {
 /// Creates all good ones in one call; their outcomes become errors or ids.
 rt::Task<std::vector<TopicId>> create(Broker& broker, std::vector<CheckedTopic>& topics,
                                       MonoTime deadline) {
-  std::vector<engine::NewTopic> wanted;
+  std::vector<api::NewTopic> wanted;
   std::vector<std::size_t> places;
   for (std::size_t i = 0; i < topics.size(); ++i) {
     if (!topics[i].good()) continue;
@@ -77,25 +80,33 @@ rt::Task<std::vector<TopicId>> create(Broker& broker, std::vector<CheckedTopic>&
   if (wanted.empty()) co_return ids;
   const auto outcomes = co_await broker.engine().create_topics(std::move(wanted), deadline);
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
-    judge(outcomes[i], topics[places[i]]);
+    refuse_if_failed(outcomes[i], topics[places[i]]);
     ids[places[i]] = outcomes[i].id;
   }
   co_return ids;
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
+  rt::Turnstile::Ticket ticket(context.connection.queue_order);
+  const rt::Turnstile::Ticket effect(context.connection.effect_order);
   const MonoTime deadline =
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
-  std::vector<CheckedTopic> topics = check_topics(broker.config_sources(), request);
-  if (request.validate_only) {
-    // "Exists already" must be the truth, so look after a barrier.
-    const Result<void> barrier = co_await broker.engine().barrier(deadline);
-    for (CheckedTopic& topic : topics) {
-      if (topic.good() && !barrier)
-        topic.refuse(to_kafka(ApiClass::admin, barrier.error().code), barrier.error().message);
-      check_against_state(broker.catalog(), topic);
-    }
+  const Access access(broker, context, deadline);
+  std::vector<CheckedTopic> topics = co_await check_topics(access, request);
+  // Where the fold is not asked whether a name is taken, the newest state is.
+  const auto misses_fold = [&](const CheckedTopic& topic) {
+    return topic.name_good && (request.validate_only || !topic.good());
+  };
+  if (std::ranges::any_of(topics, misses_fold)) {
+    co_await effect.wait_for_turn();
+    const TopicView existing = co_await resolve_fresh(access, {}, kRightToCreate);
+    for (CheckedTopic& topic : topics)
+      if (misses_fold(topic)) check_against_state(existing, topic);
   }
+  co_await ticket.wait_for_turn();
+  // One topic is queued before the engine suspends. Several may take several commands, and the next
+  // request must not get between them.
+  if (topics.size() == 1) ticket.leave();
   std::vector<TopicId> ids(topics.size());
   if (!request.validate_only) ids = co_await create(broker, topics, deadline);
   const Rows defaults = context.version >= 5 ? rows_of_defaults(broker) : Rows();
@@ -104,7 +115,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   for (std::size_t i = 0; i < topics.size(); ++i) {
     auto& out = response.topics.emplace_back();
     out.name = topics[i].topic.name;
-    out.error_code = context.tell(topics[i].error);
+    out.error_code = context.code_of(topics[i].error);
     if (topics[i].good())
       out.error_message.reset();
     else
@@ -114,7 +125,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
       continue;
     }
     out.topic_id = ids[i];
-    if (context.version >= 5) describe(topics[i].topic, defaults, out);
+    if (context.version < 5) continue;
+    const KafkaError denied = access.check(Operation::describe_configs, Resource::topic(out.name));
+    out.topic_config_error_code = context.code_of(denied);
+    if (denied == KafkaError::none) describe(topics[i].topic, defaults, out);
   }
   co_return response;
 }

@@ -1,15 +1,21 @@
 // 20 DeleteTopics, versions 1-6.
 //
-// Serves: by name, by id (6+), several in one commit. Unknown ones are refused after a barrier:
-// UNKNOWN_TOPIC_OR_PARTITION or UNKNOWN_TOPIC_ID. Neither or both of name and id, and a topic that
-// is named twice: INVALID_REQUEST. `delete.topic.enable=false`: TOPIC_DELETION_DISABLED.
+//   v1  topics by name
+//   v3  TOPIC_DELETION_DISABLED instead of INVALID_REQUEST for `delete.topic.enable=false`
+//   v4  flexible encoding
+//   v5  error messages
+//   v6  topics by id
+//
+// The topics of a request share a commit. It is INVALID_REQUEST to name a topic twice, or to give
+// neither or both of name and id.
 #include <map>
 
+#include "broker/access/resolve.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/handlers.h"
+#include "broker/handlers/repeated.h"
 #include "broker/refusal_text.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
 #include "wire/delete_topics.h"
 
 namespace weir::broker::handlers {
@@ -17,6 +23,8 @@ namespace {
 
 using Request = wire::DeleteTopicsRequest;
 using Response = wire::DeleteTopicsResponse;
+
+constexpr const char* kNamedTwice = "The topic is named more than once.";
 
 struct Victim {
   std::string name;
@@ -50,41 +58,35 @@ std::vector<Victim> victims_of(const Request& request, std::int16_t version) {
   return out;
 }
 
-const state::TopicInfo* find(const Broker& broker, const Victim& victim) {
-  return victim.named ? broker.catalog().topic(std::string_view(victim.name))
-                      : broker.catalog().topic(victim.id);
-}
-
-/// Ids for names, and back; refuses what is not there and what is there twice.
-rt::Task<void> resolve(Broker& broker, std::vector<Victim>& victims, MonoTime deadline) {
-  FreshLook fresh(broker, deadline);
+/// Completes names and ids; refuses what is forbidden, not there, or named twice.
+rt::Task<void> identify(Access access, std::vector<Victim>& victims) {
+  constexpr TopicRight kDeleteAny = TopicRight::on_cluster(Operation::remove);
+  Names names;
   for (const Victim& victim : victims)
-    if (victim.good() && !find(broker, victim)) {
-      (void)co_await fresh.ensure();
-      break;
-    }
-  const Result<void> barrier = fresh.done() ? co_await fresh.ensure() : Result<void>();
+    if (victim.good()) names.push_back({.name = victim.name, .id = victim.id});
+  // In an old state, a name may still lead to the id of a topic that has been replaced.
+  const TopicView topics =
+      co_await resolve_fresh(access, std::move(names), kDeleteAny.or_on_topic(Operation::describe));
   std::map<TopicId, Victim*> first;
   for (Victim& victim : victims) {
     if (!victim.good()) continue;
-    const state::TopicInfo* topic = find(broker, victim);
-    if (!topic && !barrier) {
-      victim.refuse(to_kafka(ApiClass::admin, barrier.error().code), barrier.error().message);
+    const Lookup found = topics.find(victim.named ? TopicKey(victim.name) : TopicKey(victim.id));
+    if (!found) {
+      victim.refuse(found.error, found.message);
       continue;
     }
-    if (!topic) {
-      victim.refuse(
-          victim.named ? KafkaError::unknown_topic_or_partition : KafkaError::unknown_topic_id,
-          "There is no such topic.");
+    victim.id = found.topic->id;
+    victim.name = found.topic->name;
+    const KafkaError denied =
+        access.check_topic(kDeleteAny.or_on_topic(Operation::remove), victim.name);
+    if (denied != KafkaError::none) {
+      victim.refuse(denied, kForbiddenText);
       continue;
     }
-    victim.id = topic->id;
-    victim.name = topic->name;
-    const auto [other, fresh_one] = first.emplace(topic->id, &victim);
+    const auto [other, fresh_one] = first.emplace(victim.id, &victim);
     if (fresh_one) continue;
-    victim.refuse(KafkaError::invalid_request, "The topic is named more than once.");
-    if (other->second->good())
-      other->second->refuse(KafkaError::invalid_request, "The topic is named more than once.");
+    victim.refuse(KafkaError::invalid_request, kNamedTwice);
+    if (other->second->good()) other->second->refuse(KafkaError::invalid_request, kNamedTwice);
   }
 }
 
@@ -97,10 +99,10 @@ rt::Task<void> remove(Broker& broker, std::vector<Victim>& victims, MonoTime dea
   std::size_t next = 0;
   for (Victim& victim : victims) {
     if (!victim.good()) continue;
-    const engine::Outcome& outcome = outcomes.at(next++);
+    const api::Outcome& outcome = outcomes.at(next++);
     if (outcome.failure)
       victim.refuse(to_kafka(ApiClass::admin, outcome.failure->code), outcome.failure->message);
-    else if (outcome.refusal != state::Refusal::none)
+    else if (outcome.refusal != api::Refusal::none)
       victim.refuse(to_kafka(ApiClass::admin, outcome.refusal), refusal_text(outcome.refusal));
   }
 }
@@ -109,8 +111,11 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const MonoTime deadline =
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
   std::vector<Victim> victims = victims_of(request, context.version);
+  merge_repeated(
+      victims, [](const Victim& victim) { return std::pair(victim.id, victim.name); },
+      [](Victim& first, Victim&) { first.refuse(KafkaError::invalid_request, kNamedTwice); });
   if (config::broker_boolean(broker.config_sources(), "delete.topic.enable")) {
-    co_await resolve(broker, victims, deadline);
+    co_await identify(Access(broker, context, deadline), victims);
     co_await remove(broker, victims, deadline);
   } else {
     const KafkaError error =
@@ -120,7 +125,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   Response response;
   for (Victim& victim : victims) {
     auto& out = response.responses.emplace_back();
-    out.error_code = context.tell(victim.error);
+    out.error_code = context.code_of(victim.error);
     if (!victim.good()) out.error_message = std::move(victim.message);
     out.topic_id = victim.id;
     // An id that is unknown has no name to tell.

@@ -1,8 +1,10 @@
 // 23 OffsetForLeaderEpoch, versions 2-4.
 //
-// Serves: an epoch up to the current one: that epoch without an end, for weir never truncates; an
-// epoch above it, or none: -1 and -1. After a barrier, so that no epoch and no topic is taken for
-// unknown that another broker has brought. Leader epochs as docs/design.md, 12.
+//   v2  the end of an epoch; the leader epoch that the client knows
+//   v4  flexible encoding
+//
+// An epoch up to the current one has no end, because weir never truncates. Any other gets -1 and
+// -1. This is said after a barrier, since another broker may have brought a new epoch.
 //
 // The log end of this moment would be true but soon passed by a fetch under way. librdkafka (2.1
 // and later) takes an end below its position for a truncation, seeks back to it and drops what it
@@ -10,11 +12,10 @@
 // their position.
 #include <limits>
 
-#include "broker/deadlines.h"
+#include "broker/access/resolve.h"
 #include "broker/handlers/handlers.h"
 #include "broker/placement.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
 #include "wire/offset_for_leader_epoch.h"
 
 namespace weir::broker::handlers {
@@ -23,18 +24,13 @@ namespace {
 using Request = wire::OffsetForLeaderEpochRequest;
 using Response = wire::OffsetForLeaderEpochResponse;
 
-Response::EpochEndOffset answer(const Broker& broker, const RequestContext& context,
-                                const Placement& placement, const std::string& name,
+Response::EpochEndOffset answer(const RequestContext& context, const Placement& placement,
+                                const Lookup& found,
                                 const Request::OffsetForLeaderPartition& asked) {
   Response::EpochEndOffset out{.partition = asked.partition};
-  const state::TopicInfo* topic = broker.catalog().topic(std::string_view(name));
-  if (!topic || !has_partition(*topic, asked.partition)) {
-    out.error_code = context.tell(KafkaError::unknown_topic_or_partition);
-    return out;
-  }
-  const state::PartitionRef at{topic->id, PartitionIndex(asked.partition)};
-  const KafkaError error = placement.check_epoch(at, asked.current_leader_epoch);
-  out.error_code = context.tell(error);
+  const KafkaError error =
+      found ? placement.check_epoch(found.at, asked.current_leader_epoch) : found.error;
+  out.error_code = context.code_of(error);
   if (error != KafkaError::none) return out;
   if (asked.leader_epoch < 0 || asked.leader_epoch > placement.epoch().value) return out;
   out.leader_epoch = asked.leader_epoch;
@@ -43,22 +39,20 @@ Response::EpochEndOffset answer(const Broker& broker, const RequestContext& cont
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
-  const Result<void> barrier =
-      co_await broker.engine().barrier(deadline_of(context.api_key, context.arrived));
+  using Topic = Request::OffsetForLeaderTopic;
+  Names names = names_of(request.topics, &Topic::topic, &Topic::partitions,
+                         &Request::OffsetForLeaderPartition::partition);
+  const TopicView topics = co_await resolve_fresh(
+      Access(broker, context), std::move(names),
+      TopicRight::on_cluster(Operation::cluster_action).or_on_topic(Operation::describe));
   const Placement placement(broker.engine(), context.connection.listener, context.zone);
   Response response;
   for (const auto& topic : request.topics) {
     auto& out = response.topics.emplace_back();
     out.topic = topic.topic;
-    for (const auto& asked : topic.partitions) {
-      if (barrier) {
-        out.partitions.push_back(answer(broker, context, placement, topic.topic, asked));
-        continue;
-      }
+    for (const auto& asked : topic.partitions)
       out.partitions.push_back(
-          {.error_code = context.tell(to_kafka(ApiClass::fetch, barrier.error().code)),
-           .partition = asked.partition});
-    }
+          answer(context, placement, topics.find(topic.topic, asked.partition), asked));
   }
   co_return response;
 }

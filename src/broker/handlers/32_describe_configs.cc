@@ -1,15 +1,18 @@
 // 32 DescribeConfigs, versions 1-4.
 //
-// Serves: topics (2), brokers (4; "" for the defaults of all brokers, which lists what is set),
-// broker loggers (8; there are none) and client metrics subscriptions (16; nothing for one that
-// does not exist). Every known config with value, source, synonyms, type,
-// documentation, read-only and sensitive flags; the key filter, null or empty for all. Values of
-// passwords are never sent. Everything after a barrier, so that a change is seen at once on every
-// broker. Other resource types: INVALID_REQUEST. A resource named twice is described once; where
-// there is no memory for the answer: POLICY_VIOLATION.
+//   v1  values, sources and synonyms; a filter by key, null or empty for all
+//   v3  types and documentation
+//   v4  flexible encoding
+//
+// Resources are topics, brokers, broker loggers (there are none), subscriptions of client metrics
+// and groups; the last two need not exist. The broker "" lists what is set for all brokers.
+// Passwords are never sent. Everything is said after a barrier, so a change shows at once on every
+// broker. A resource named twice is described once. Without memory for it, the answer is
+// POLICY_VIOLATION.
 #include <algorithm>
 
-#include "broker/deadlines.h"
+#include "broker/config/group_settings.h"
+#include "broker/error_map.h"
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/repeated.h"
@@ -28,9 +31,9 @@ bool asks_all(const Asked& asked) {
   return !asked.configuration_keys || asked.configuration_keys->empty();
 }
 
-/// Each resource once, with all the keys that are asked for, sorted.
-void fold(std::vector<Asked>& resources) {
-  fold_repeated(
+/// Leaves each resource once, with all the keys that are asked for, sorted.
+void merge_resources(std::vector<Asked>& resources) {
+  merge_repeated(
       resources,
       [](const Asked& asked) { return std::pair(asked.resource_type, asked.resource_name); },
       [](Asked& first, Asked& later) {
@@ -80,14 +83,13 @@ void drop_own_default(const config::ConfigDef& def, Row& row) {
 }
 
 void describe_topic(const Broker& broker, const Request& request, const Asked& asked,
-                    const state::TopicInfo& topic, Response::DescribeConfigsResult& out) {
-  for (const auto& piece : config::topic_defs())
-    for (const config::ConfigDef& def : piece) {
-      if (!is_asked(asked, def.name)) continue;
-      out.configs.push_back(make_row(
-          request, def, config::topic_layers(broker.config_sources(), topic.configs, def)));
-      drop_own_default(def, out.configs.back());
-    }
+                    const api::TopicInfo& topic, Response::DescribeConfigsResult& out) {
+  for (const config::ConfigDef& def : config::topic_defs()) {
+    if (!is_asked(asked, def.name)) continue;
+    out.configs.push_back(
+        make_row(request, def, config::topic_layers(broker.config_sources(), topic.configs, def)));
+    drop_own_default(def, out.configs.back());
+  }
 }
 
 /// The number of a broker is known only once it has registered, not when its options are read.
@@ -104,46 +106,49 @@ void add_node_id(std::optional<NodeId> node, const config::ConfigDef& def,
 
 void describe_broker(const Broker& broker, const Request& request, const Asked& asked,
                      std::optional<NodeId> node, Response::DescribeConfigsResult& out) {
-  const config::Sources sources{broker.given(), broker.catalog(), node.value_or(NodeId(-1))};
-  for (const auto& piece : config::broker_defs())
-    for (const config::ConfigDef& def : piece) {
-      if (!is_asked(asked, def.name)) continue;
-      auto layers = config::broker_layers(sources, def, !node);
-      add_node_id(node, def, layers);
-      if (!node && layers.empty()) continue;
-      out.configs.push_back(make_row(request, def, layers));
-      out.configs.back().read_only = def.change == config::Change::never;
-    }
+  config::Sources sources = broker.config_sources();
+  sources.node = node.value_or(NodeId(-1));
+  for (const config::ConfigDef& def : config::broker_defs()) {
+    if (!is_asked(asked, def.name)) continue;
+    auto layers = config::broker_layers(sources, def, !node);
+    add_node_id(node, def, layers);
+    if (!node && layers.empty()) continue;
+    out.configs.push_back(make_row(request, def, layers));
+    out.configs.back().read_only = def.change == config::Change::never;
+  }
 }
 
 void describe_named(const Broker& broker, const Request& request, const Asked& asked,
-                    const NamedKind& named, Response::DescribeConfigsResult& out) {
-  const auto& configs = broker.catalog().resource_configs(named.type(), asked.resource_name);
-  if (configs.empty()) return;
-  for (const auto& piece : named.defs())
-    for (const config::ConfigDef& def : piece) {
-      if (!is_asked(asked, def.name)) continue;
-      out.configs.push_back(make_row(request, def, config::own_layers(configs, def, named.source)));
-      // Kafka names what is set on a subscription and no default.
-      if (named.kind == ResourceKind::client_metrics) drop_own_default(def, out.configs.back());
-    }
+                    const FoundResource& found, Response::DescribeConfigsResult& out) {
+  const NamedKind& named = *found.named;
+  const api::ConfigMap& configs = *found.stored.values;
+  for (const config::ConfigDef& def : named.defs()) {
+    if (!is_asked(asked, def.name)) continue;
+    if (config::is_listed_only_when_set(def) && !api::find_config(configs, def.name)) continue;
+    out.configs.push_back(make_row(
+        request, def, config::own_layers(broker.config_sources(), configs, def, named.source)));
+    // Kafka names what is set on a subscription and no default.
+    if (named.kind == api::ConfigResource::client_metrics)
+      drop_own_default(def, out.configs.back());
+  }
 }
 
-Response::DescribeConfigsResult describe(const Broker& broker, const RequestContext& context,
-                                         const Request& request, const Asked& asked) {
+Response::DescribeConfigsResult describe(const ConfigView& view, const Request& request,
+                                         const Asked& asked) {
+  const Broker& broker = view.access.broker();
   Response::DescribeConfigsResult out;
   out.error_message.reset();
   out.resource_type = asked.resource_type;
   out.resource_name = asked.resource_name;
-  const FoundResource found = find_resource(broker, asked.resource_type, asked.resource_name, true);
+  const FoundResource found = view.find(asked.resource_type, asked.resource_name);
   if (found.error != KafkaError::none) {
-    out.error_code = context.tell(found.error);
+    out.error_code = view.access.context().code_of(found.error);
     out.error_message = found.message;
   } else if (found.topic) {
     describe_topic(broker, request, asked, *found.topic, out);
   } else if (found.named) {
-    describe_named(broker, request, asked, *found.named, out);
-  } else if (found.kind == ResourceKind::broker) {
+    describe_named(broker, request, asked, found, out);
+  } else if (found.kind == api::ConfigResource::broker) {
     describe_broker(broker, request, asked, found.node, out);
   }
   return out;
@@ -151,14 +156,14 @@ Response::DescribeConfigsResult describe(const Broker& broker, const RequestCont
 
 Response::DescribeConfigsResult failed(const RequestContext& context, const Asked& asked,
                                        const Error& why) {
-  return {.error_code = context.tell(to_kafka(ApiClass::admin, why.code)),
+  return {.error_code = context.code_of(to_kafka(ApiClass::admin, why.code)),
           .error_message = why.message,
           .resource_type = asked.resource_type,
           .resource_name = asked.resource_name,
           .configs = {}};
 }
 
-/// Before and after encoding.
+/// Estimates the memory of a result, built and encoded.
 std::size_t answer_bytes(const Response::DescribeConfigsResult& found) {
   std::size_t bytes = sizeof(found) + 2 * found.resource_name.size();
   for (const Row& row : found.configs) {
@@ -174,17 +179,17 @@ std::size_t answer_bytes(const Response::DescribeConfigsResult& found) {
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
                           AnswerRoom& room) {
-  fold(request.resources);
-  const Result<void> barrier =
-      co_await broker.engine().barrier(deadline_of(context.api_key, context.arrived));
+  merge_resources(request.resources);
+  const ConfigView view =
+      co_await resolve_configs(Access(broker, context), Operation::describe_configs);
   Response response;
   for (const Asked& asked : request.resources) {
-    if (!barrier) {
-      response.results.push_back(failed(context, asked, barrier.error()));
+    if (const Error* failure = view.topics.barrier_failure()) {
+      response.results.push_back(failed(context, asked, *failure));
       continue;
     }
     // One resource has a few hundred configs at most, so it may be built to see what it takes.
-    Response::DescribeConfigsResult found = describe(broker, context, request, asked);
+    Response::DescribeConfigsResult found = describe(view, request, asked);
     if (!co_await room.take(answer_bytes(found)))
       found = failed(context, asked, {ErrorCode::too_large, room.refusal("resources")});
     response.results.push_back(std::move(found));

@@ -1,10 +1,11 @@
 // 33 AlterConfigs, versions 0-2.
 //
-// Serves: sets of configs of topics, brokers and client metrics subscriptions; what is not named is
-// deleted, which is why clients should prefer IncrementalAlterConfigs. A config without value
-// (null): INVALID_REQUEST. All resources change in one commit; `validate_only`; errors by resource,
-// naming the key (INVALID_CONFIG). Broker configs that cannot change at run time: INVALID_REQUEST.
-#include "broker/deadlines.h"
+//   v0  the whole set of configs of a resource; `validate_only`
+//   v2  flexible encoding
+//
+// What is not named is deleted, which is why clients should prefer IncrementalAlterConfigs. All
+// resources change in one commit, and each has its own error, which names the key. A null value,
+// and a broker config that cannot change at run time, are INVALID_REQUEST.
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "broker/serve.h"
@@ -23,7 +24,7 @@ std::vector<Alteration> alterations_of(const Request& request) {
     item.type = resource.resource_type;
     item.name = resource.resource_name;
     for (const auto& config : resource.configs)
-      item.changes.push_back({config.name, Operation::set, config.value});
+      item.changes.push_back({config.name, ConfigOperation::set, config.value});
     item.replace = true;
   }
   return out;
@@ -31,8 +32,7 @@ std::vector<Alteration> alterations_of(const Request& request) {
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   std::vector<Alteration> alterations = alterations_of(request);
-  co_await alter_all(broker, alterations, request.validate_only,
-                     deadline_of(context.api_key, context.arrived));
+  co_await alter_all(Access(broker, context), alterations, request.validate_only);
   co_return answer_of<Response>(context, alterations);
 }
 

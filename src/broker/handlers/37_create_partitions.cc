@@ -1,16 +1,17 @@
 // 37 CreatePartitions, versions 0-3.
 //
-// Serves: more partitions for existing topics; never fewer or as many as there are
-// (INVALID_PARTITIONS). Manual assignments must name the new partitions
-// (INVALID_REPLICA_ASSIGNMENT), and place nothing. `validate_only`. A topic named twice:
-// INVALID_REQUEST. Unknown topics after a barrier.
+//   v0  a greater number of partitions; assignments; `validate_only`
+//   v2  flexible encoding
+//
+// A number that does not grow is INVALID_PARTITIONS. Manual assignments must name exactly the new
+// partitions, and place nothing. A topic named twice is INVALID_REQUEST.
 #include <map>
 
+#include "broker/access/resolve.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/handlers.h"
 #include "broker/refusal_text.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
 #include "wire/create_partitions.h"
 
 namespace weir::broker::handlers {
@@ -25,10 +26,9 @@ struct Problem {
   std::string message;
 };
 
-Problem check(const state::TopicInfo* topic, const Asked& asked, const Result<void>& barrier) {
-  if (!topic && !barrier)
-    return {to_kafka(ApiClass::admin, barrier.error().code), barrier.error().message};
-  if (!topic) return {KafkaError::unknown_topic_or_partition, "There is no such topic."};
+Problem check(const Lookup& found, const Asked& asked) {
+  if (!found) return {found.error, found.message};
+  const api::TopicInfo* topic = found.topic;
   if (asked.count <= topic->partitions)
     return {KafkaError::invalid_partitions, "The topic has " + std::to_string(topic->partitions) +
                                                 " partitions already; the number can only grow."};
@@ -41,34 +41,31 @@ Problem check(const state::TopicInfo* topic, const Asked& asked, const Result<vo
   return {};
 }
 
-bool all_known(const Broker& broker, const Request& request) {
-  for (const Asked& asked : request.topics)
-    if (!broker.catalog().topic(std::string_view(asked.name))) return false;
-  return true;
-}
-
-Problem problem_of(const engine::Outcome& outcome) {
+Problem problem_of(const api::Outcome& outcome) {
   if (outcome.failure)
     return {to_kafka(ApiClass::admin, outcome.failure->code), outcome.failure->message};
-  if (outcome.refusal == state::Refusal::none) return {};
+  if (outcome.refusal == api::Refusal::none) return {};
   return {to_kafka(ApiClass::admin, outcome.refusal), refusal_text(outcome.refusal)};
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   const MonoTime deadline =
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
-  Result<void> barrier;
-  if (!all_known(broker, request)) barrier = co_await broker.engine().barrier(deadline);
+  Names names;
+  names.reserve(request.topics.size());
+  for (const Asked& asked : request.topics) names.push_back({.name = asked.name});
+  const TopicView topics =
+      co_await resolve_fresh(Access(broker, context, deadline), std::move(names), Operation::alter);
   std::map<std::string_view, int> times;
   for (const Asked& asked : request.topics) ++times[asked.name];
   std::vector<Problem> problems;
-  std::vector<engine::GrowTopic> wanted;
+  std::vector<api::GrowTopic> wanted;
   for (const Asked& asked : request.topics) {
-    const state::TopicInfo* topic = broker.catalog().topic(std::string_view(asked.name));
+    const Lookup found = topics.find(asked.name);
     problems.push_back(times[asked.name] > 1 ? Problem{KafkaError::invalid_request,
                                                        "The topic is named more than once."}
-                                             : check(topic, asked, barrier));
-    if (problems.back().error == KafkaError::none) wanted.push_back({topic->id, asked.count});
+                                             : check(found, asked));
+    if (problems.back().error == KafkaError::none) wanted.push_back({found.topic->id, asked.count});
   }
   if (!wanted.empty() && !request.validate_only) {
     const auto outcomes = co_await broker.engine().create_partitions(std::move(wanted), deadline);
@@ -80,7 +77,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   for (std::size_t i = 0; i < problems.size(); ++i) {
     auto& out = response.results.emplace_back();
     out.name = request.topics[i].name;
-    out.error_code = context.tell(problems[i].error);
+    out.error_code = context.code_of(problems[i].error);
     if (problems[i].error != KafkaError::none) out.error_message = std::move(problems[i].message);
   }
   co_return response;

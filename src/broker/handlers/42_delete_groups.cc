@@ -1,7 +1,10 @@
 // 42 DeleteGroups, versions 0-3.
 //
-// Serves: groups of every kind, with their offsets, all in one commit. NON_EMPTY_GROUP while a
-// group has members, GROUP_ID_NOT_FOUND, INVALID_GROUP_ID for an empty id.
+//   v0  groups of every kind, with their offsets
+//   v2  flexible encoding
+//
+// All groups of a request go in one commit. One that has members answers NON_EMPTY_GROUP.
+#include "api/group_directory.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
@@ -16,18 +19,22 @@ using Response = wire::DeleteGroupsResponse;
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   std::vector<std::string> groups;
-  for (const std::string& group : request.groups_names)
-    if (check_group_id(group) == KafkaError::none) groups.push_back(group);
-  std::vector<engine::GroupOutcome> outcomes;
+  std::vector<KafkaError> errors;
+  for (const std::string& group : request.groups_names) {
+    errors.push_back(check_group(Access(broker, context), Operation::remove, group));
+    if (errors.back() == KafkaError::none) groups.push_back(group);
+  }
+  std::vector<api::Outcome> outcomes;
   if (!groups.empty())
-    outcomes = co_await broker.engine().groups().delete_groups(
+    outcomes = co_await broker.engine().group_directory().delete_groups(
         std::move(groups), deadline_of(context.api_key, context.arrived));
   Response response;
   std::size_t next = 0;
-  for (std::string& group : request.groups_names) {
-    KafkaError error = check_group_id(group);
-    if (error == KafkaError::none) error = error_of(outcomes[next++]);
-    response.results.push_back({.group_id = std::move(group), .error_code = context.tell(error)});
+  for (std::size_t i = 0; i < errors.size(); ++i) {
+    KafkaError error = errors[i];
+    if (error == KafkaError::none) error = error_of(context, outcomes[next++]);
+    response.results.push_back(
+        {.group_id = std::move(request.groups_names[i]), .error_code = context.code_of(error)});
   }
   co_return response;
 }

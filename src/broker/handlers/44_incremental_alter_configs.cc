@@ -1,11 +1,12 @@
 // 44 IncrementalAlterConfigs, versions 0-1.
 //
-// Serves: SET, DELETE, APPEND and SUBTRACT (lists only) on topics, brokers and client metrics
-// subscriptions (a new name makes one, its last key deleted unmakes it), as read-modify-write
-// guarded by the version of the configs. An unknown operation: INVALID_REQUEST.
-// All resources change in one commit; `validate_only`; errors by resource, naming the key
-// (INVALID_CONFIG). Broker configs that cannot change at run time: INVALID_REQUEST.
-#include "broker/deadlines.h"
+//   v0  SET and DELETE, for lists also APPEND and SUBTRACT; `validate_only`
+//   v1  flexible encoding
+//
+// A change is guarded by the version of the configs that it was computed from. A subscription of
+// client metrics exists from its first key to its last. All resources change in one commit, and
+// each has its own error, which names the key. An unknown operation, and a broker config that
+// cannot change at run time, are INVALID_REQUEST.
 #include "broker/handlers/config_resources.h"
 #include "broker/handlers/handlers.h"
 #include "broker/serve.h"
@@ -27,7 +28,7 @@ std::vector<Alteration> alterations_of(const Request& request) {
       if (config.config_operation < 0 || config.config_operation > 3)
         item.refuse(KafkaError::invalid_request, "Unknown operation on " + config.name + ".");
       item.changes.push_back(
-          {config.name, static_cast<Operation>(config.config_operation), config.value});
+          {config.name, static_cast<ConfigOperation>(config.config_operation), config.value});
     }
   }
   return out;
@@ -35,8 +36,7 @@ std::vector<Alteration> alterations_of(const Request& request) {
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   std::vector<Alteration> alterations = alterations_of(request);
-  co_await alter_all(broker, alterations, request.validate_only,
-                     deadline_of(context.api_key, context.arrived));
+  co_await alter_all(Access(broker, context), alterations, request.validate_only);
   co_return answer_of<Response>(context, alterations);
 }
 

@@ -1,19 +1,19 @@
 // 45 AlterPartitionReassignments, versions 0-1.
 //
-// Serves: partitions are placed by rendezvous hash and replicated by the store, so nothing can be
-// moved. An assignment to known brokers is taken (NONE) and has ended at once without an effect:
-// ListPartitionReassignments lists none, and Metadata goes on naming the brokers that serve. What
-// Kafka refuses is refused: no broker, one twice or unknown (INVALID_REPLICA_ASSIGNMENT), another
-// number of brokers where the request forbids it (INVALID_REPLICATION_FACTOR). Cancelling (null):
-// NO_REASSIGNMENT_IN_PROGRESS. Unknown partitions, after a barrier: UNKNOWN_TOPIC_OR_PARTITION.
+//   v0  replicas for each partition; null cancels, which is NO_REASSIGNMENT_IN_PROGRESS
+//   v1  the request may forbid another number of replicas
+//
+// Partitions are placed by rendezvous hash and replicated by the store, so nothing can be moved. An
+// assignment to known brokers is accepted and ends at once without an effect. What Kafka refuses is
+// refused: an empty list, and a broker that is unknown or named twice.
 #include <algorithm>
 #include <set>
 
+#include "broker/access/resolve.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/partition_layout.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
 #include "wire/alter_partition_reassignments.h"
 
 namespace weir::broker::handlers {
@@ -28,8 +28,8 @@ struct Verdict {
   std::string message;
 };
 
-Verdict judge_replicas(const Placement& placement, const state::TopicInfo& topic,
-                       const Asked& asked, bool may_change_factor) {
+Verdict check_replicas(const Placement& placement, const api::TopicInfo& topic, const Asked& asked,
+                       bool may_change_factor) {
   const std::set<std::int32_t> wanted(asked.replicas->begin(), asked.replicas->end());
   if (wanted.empty()) return {KafkaError::invalid_replica_assignment, "The replica list is empty."};
   if (wanted.size() != asked.replicas->size())
@@ -45,20 +45,26 @@ Verdict judge_replicas(const Placement& placement, const state::TopicInfo& topic
               std::to_string(present.size()) + " replicas."};
 }
 
-Verdict judge(const Broker& broker, const Placement& placement, const std::string& name,
-              const Asked& asked, bool may_change_factor) {
-  const state::TopicInfo* topic = broker.catalog().topic(std::string_view(name));
-  if (!topic || !has_partition(*topic, asked.partition_index))
-    return {KafkaError::unknown_topic_or_partition, "There is no such partition."};
+Verdict check(const Placement& placement, const Lookup& found, const Asked& asked,
+              bool may_change_factor) {
+  if (!found) return {found.error, found.message};
   if (!asked.replicas)
     return {KafkaError::no_reassignment_in_progress, "No partition is ever being reassigned."};
   if (!placement.known()) return {KafkaError::request_timed_out, "This broker is still starting."};
-  return judge_replicas(placement, *topic, asked, may_change_factor);
+  return check_replicas(placement, *found.topic, asked, may_change_factor);
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
-  const Result<void> barrier = co_await broker.engine().barrier(
+  const Access access(
+      broker, context,
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0)));
+  if (!access.allows(Operation::alter, Resource::cluster()))
+    co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed),
+                       .error_message = kForbiddenText};
+  using Topic = Request::ReassignableTopic;
+  Names names = names_of(request.topics, &Topic::name, &Topic::partitions, &Asked::partition_index);
+  const TopicView topics =
+      co_await resolve_fresh(access, std::move(names), TopicRight::on_cluster(Operation::alter));
   const Placement placement(broker.engine(), context.connection.listener, context.zone);
   Response response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
@@ -67,15 +73,11 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     auto& out = response.responses.emplace_back();
     out.name = topic.name;
     for (const Asked& asked : topic.partitions) {
-      Verdict verdict;
-      if (barrier)
-        verdict =
-            judge(broker, placement, topic.name, asked, request.allow_replication_factor_change);
-      else
-        verdict = {to_kafka(ApiClass::admin, barrier.error().code), barrier.error().message};
+      Verdict verdict = check(placement, topics.find(topic.name, asked.partition_index), asked,
+                              request.allow_replication_factor_change);
       auto& item = out.partitions.emplace_back();
       item.partition_index = asked.partition_index;
-      item.error_code = context.tell(verdict.error);
+      item.error_code = context.code_of(verdict.error);
       item.error_message.reset();
       if (verdict.error != KafkaError::none) item.error_message = std::move(verdict.message);
     }

@@ -1,6 +1,9 @@
 // 46 ListPartitionReassignments, version 0.
 //
-// Serves: no partition is ever being reassigned, so the list is empty, whatever is asked for.
+//   v0  the reassignments under way
+//
+// No partition is ever being reassigned, so the list is empty whatever is asked for.
+#include "broker/access/access.h"
 #include "broker/handlers/handlers.h"
 #include "broker/serve.h"
 #include "wire/list_partition_reassignments.h"
@@ -11,7 +14,11 @@ namespace {
 using Request = wire::ListPartitionReassignmentsRequest;
 using Response = wire::ListPartitionReassignmentsResponse;
 
-rt::Task<Response> handle(Broker&, const RequestContext&, Request) {
+rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request) {
+  const Access access(broker, context);
+  if (!access.allows(Operation::describe, Resource::cluster()))
+    co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed),
+                       .error_message = kForbiddenText};
   Response response;
   response.error_message.reset();
   co_return response;

@@ -1,9 +1,10 @@
 // 47 OffsetDelete, version 0.
 //
-// Serves: committed offsets of single partitions. GROUP_ID_NOT_FOUND; NON_EMPTY_GROUP where a group
-// that is not one of consumers has members; GROUP_SUBSCRIBED_TO_TOPIC for each partition of a topic
-// that a member reads; UNKNOWN_TOPIC_OR_PARTITION. An offset that is not there is deleted with
-// success.
+//   v0  committed offsets of single partitions
+//
+// A partition of a topic that a member reads is GROUP_SUBSCRIBED_TO_TOPIC. A group whose members
+// are not consumers is NON_EMPTY_GROUP. Deleting an offset that is not there succeeds.
+#include "api/offsets.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
@@ -16,33 +17,37 @@ namespace {
 using Request = wire::OffsetDeleteRequest;
 using Response = wire::OffsetDeleteResponse;
 
-bool is_of_group(const engine::GroupOutcome& outcome) {
-  return outcome.failure || outcome.refusal == state::Refusal::group_not_found ||
-         outcome.refusal == state::Refusal::group_not_empty;
+bool concerns_whole_group(const api::Outcome& outcome) {
+  return outcome.failure || outcome.refusal == api::Refusal::group_not_found ||
+         outcome.refusal == api::Refusal::group_not_empty;
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   const MonoTime deadline = deadline_of(context.api_key, context.arrived);
   Response response;
-  if (check_group_id(request.group_id) != KafkaError::none) {
-    response.error_code = context.tell(KafkaError::invalid_group_id);
+  const Access access(broker, context);
+  const KafkaError refused = check_group(access, Operation::remove, request.group_id);
+  if (refused != KafkaError::none) {
+    response.error_code = context.code_of(refused);
     co_return response;
   }
-  std::vector<AskedTopic> topics;
-  for (const auto& topic : request.topics) {
-    AskedTopic& out = topics.emplace_back(AskedTopic{topic.name, {}, {}});
-    for (const auto& partition : topic.partitions)
-      out.partitions.push_back(partition.partition_index);
+  using Topic = Request::OffsetDeleteRequestTopic;
+  const Names names = names_of(request.topics, &Topic::name, &Topic::partitions,
+                               &Request::OffsetDeleteRequestPartition::partition_index);
+  const TopicView topics = co_await resolve_fresh(access, names, Operation::read);
+  if (const Error* failure = topics.barrier_failure()) {
+    response.error_code = context.code_of(to_kafka(ApiClass::coordinator, failure->code));
+    co_return response;
   }
-  auto resolved = co_await resolve(broker, std::move(topics), deadline);
-  std::vector<state::PartitionRef> partitions;
+  const auto resolved = find_partitions(topics, names);
+  std::vector<api::PartitionRef> partitions;
   for (const auto& asked : resolved)
     for (const AskedPartition& partition : asked)
       if (partition.error == KafkaError::none) partitions.push_back(partition.at);
-  const auto outcomes = co_await broker.engine().groups().delete_offsets(
+  const auto outcomes = co_await broker.engine().offsets().delete_offsets(
       std::move(request.group_id), std::move(partitions), deadline);
-  if (!outcomes.empty() && is_of_group(outcomes.front())) {
-    response.error_code = context.tell(error_of(outcomes.front()));
+  if (!outcomes.empty() && concerns_whole_group(outcomes.front())) {
+    response.error_code = context.code_of(error_of(context, outcomes.front()));
     co_return response;
   }
   std::size_t next = 0;
@@ -51,10 +56,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     topic.name = std::move(request.topics[t].name);
     for (std::size_t p = 0; p < resolved[t].size(); ++p) {
       KafkaError error = resolved[t][p].error;
-      if (error == KafkaError::none) error = error_of(outcomes[next++]);
+      if (error == KafkaError::none) error = error_of(context, outcomes[next++]);
       topic.partitions.push_back(
           {.partition_index = request.topics[t].partitions[p].partition_index,
-           .error_code = context.tell(error)});
+           .error_code = context.code_of(error)});
     }
   }
   co_return response;

@@ -1,12 +1,16 @@
 // 55 DescribeQuorum, versions 0-2.
 //
-// Serves: `__cluster_metadata` partition 0 stands for the commit log, so that kafka-metadata-quorum
-// shows how far it has come. There is no quorum: the store arbitrates. The broker that answers is
-// leader and only voter, as it is the controller everywhere else; its log end is the position after
-// the last entry that it has folded, after a barrier. The other live brokers are observers at the
-// position of their last sign of life, which is all that is known of them. Any other partition:
-// UNKNOWN_TOPIC_OR_PARTITION. The leader epoch is the placement epoch.
-#include "broker/deadlines.h"
+//   v0  leader, voters and observers
+//   v1  times of the last fetch
+//   v2  endpoints of the nodes; error messages
+//
+// Partition 0 of `__cluster_metadata` stands for the commit log, so that kafka-metadata-quorum
+// shows how far it has come. There is no quorum, because the store arbitrates. The broker that
+// answers is leader and only voter, and its log ends behind what it has folded after a barrier. The
+// other live brokers are observers at the position of their last sign of life. The leader epoch is
+// the placement epoch.
+#include "broker/access/access.h"
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
 #include "broker/placement.h"
 #include "broker/serve.h"
@@ -28,12 +32,12 @@ void describe(const Broker& broker, const Placement& placement, Partition& out) 
   const std::int64_t now_ms = broker.loop().wall_now().value;
   out.leader_id = self.value;
   out.leader_epoch = placement.epoch().value;
-  out.high_watermark = end_after(broker.engine().status().folded);
+  out.high_watermark = end_after(broker.engine().folded());
   out.current_voters.push_back({.replica_id = self.value,
                                 .log_end_offset = out.high_watermark,
                                 .last_fetch_timestamp = now_ms,
                                 .last_caught_up_timestamp = now_ms});
-  for (const state::BrokerInfo& other : broker.catalog().brokers())
+  for (const api::BrokerInfo& other : broker.live_brokers())
     if (other.node_id != self)
       out.observers.push_back(
           {.replica_id = other.node_id.value, .log_end_offset = end_after(other.last_sign)});
@@ -44,10 +48,10 @@ Partition answer(const Broker& broker, const RequestContext& context, const Plac
   Partition out{.partition_index = partition};
   out.error_message.reset();
   if (topic != kLogTopic || partition != 0) {
-    out.error_code = context.tell(KafkaError::unknown_topic_or_partition);
+    out.error_code = context.code_of(KafkaError::unknown_topic_or_partition);
     out.error_message = "Only __cluster_metadata-0 has a quorum to describe.";
   } else if (!barrier) {
-    out.error_code = context.tell(to_kafka(ApiClass::admin, barrier.error().code));
+    out.error_code = context.code_of(to_kafka(ApiClass::admin, barrier.error().code));
     out.error_message = barrier.error().message;
   } else {
     describe(broker, placement, out);
@@ -56,8 +60,11 @@ Partition answer(const Broker& broker, const RequestContext& context, const Plac
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
-  const Result<void> barrier =
-      co_await broker.engine().barrier(deadline_of(context.api_key, context.arrived));
+  const Access access(broker, context);
+  if (!access.allows(Operation::describe, Resource::cluster()))
+    co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed),
+                       .error_message = kForbiddenText};
+  const Result<void> barrier = co_await access.barrier();
   const Placement placement(broker.engine(), context.connection.listener, context.zone);
   Response response;
   response.error_message.reset();

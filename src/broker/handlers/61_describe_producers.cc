@@ -1,16 +1,16 @@
-// 61 DescribeProducers, version 0 (KIP-664).
+// 61 DescribeProducers, version 0.
 //
-// Serves: what a partition remembers of its idempotent producers: epoch, last sequence, and the
-// timestamp of the stored span that holds the last record. Everything after a barrier, so any
-// broker answers for any partition. Without transactions there is no coordinator epoch (-1) and no
-// open transaction (-1). Unknown partitions: UNKNOWN_TOPIC_OR_PARTITION. Where the barrier fails:
-// NOT_LEADER_OR_FOLLOWER, the one answer after which Kafka's admin client asks again;
-// likewise where there is no memory for the answer. What is named twice is described once.
-#include "broker/deadlines.h"
+//   v0  epoch, last sequence and last timestamp of the producers of a partition (KIP-664)
+//
+// Everything is said after a barrier, so any broker answers for any partition. The timestamp is
+// that of the stored span that holds the last record. If the barrier fails or the answer finds no
+// memory, the error is NOT_LEADER_OR_FOLLOWER, the only one after which Kafka's admin client asks
+// again. What is named twice is described once.
+#include "broker/access/resolve.h"
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/repeated.h"
 #include "broker/serve.h"
-#include "broker/topic_lookup.h"
 #include "wire/describe_producers.h"
 
 namespace weir::broker::handlers {
@@ -19,19 +19,19 @@ namespace {
 using Request = wire::DescribeProducersRequest;
 using Response = wire::DescribeProducersResponse;
 
-/// A producer in an answer, before and after encoding.
+/// A producer takes this much memory in an answer, built and encoded.
 constexpr std::size_t kProducerBytes = sizeof(Response::ProducerState) + 40;
 
-Response::PartitionResponse describe(const Broker& broker, const RequestContext& context,
+Response::PartitionResponse describe(const TopicView& topics, const RequestContext& context,
                                      const std::string& name, std::int32_t partition) {
   Response::PartitionResponse out{.partition_index = partition};
-  const state::TopicInfo* topic = broker.catalog().topic(std::string_view(name));
-  if (!topic || !has_partition(*topic, partition)) {
-    out.error_code = context.tell(KafkaError::unknown_topic_or_partition);
+  const Lookup found = topics.find(name, partition);
+  if (!found) {
+    out.error_code = context.code_of(found.error);
+    if (found.finding != Finding::unknown) out.error_message = found.message;
     return out;
   }
-  for (const state::ProducerInfo& producer :
-       broker.catalog().producers({topic->id, PartitionIndex(partition)})) {
+  for (const api::ProducerInfo& producer : topics.producers(found)) {
     auto& row = out.active_producers.emplace_back();
     row.producer_id = producer.id.value;
     row.producer_epoch = producer.epoch.value;
@@ -46,27 +46,27 @@ using AskedTopic = Request::TopicRequest;
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
                           AnswerRoom& room) {
-  fold_topics(
+  merge_repeated_topics(
       request.topics, [](const AskedTopic& topic) { return topic.name; },
       &AskedTopic::partition_indexes);
-  const Result<void> barrier =
-      co_await broker.engine().barrier(deadline_of(context.api_key, context.arrived));
+  Names names = names_of(request.topics, &AskedTopic::name, &AskedTopic::partition_indexes);
+  const TopicView topics =
+      co_await resolve_fresh(Access(broker, context), std::move(names), Operation::read);
   Response response;
   for (const auto& topic : request.topics) {
     auto& out = response.topics.emplace_back();
     out.name = topic.name;
     for (std::int32_t partition : topic.partition_indexes) {
-      if (barrier) {
-        Response::PartitionResponse found = describe(broker, context, topic.name, partition);
-        if (co_await room.take(sizeof(found) + found.active_producers.size() * kProducerBytes)) {
-          out.partitions.push_back(std::move(found));
-          continue;
-        }
+      Response::PartitionResponse found = describe(topics, context, topic.name, partition);
+      if (co_await room.take(sizeof(found) + found.active_producers.size() * kProducerBytes)) {
+        out.partitions.push_back(std::move(found));
+        continue;
       }
       auto& failed = out.partitions.emplace_back();
       failed.partition_index = partition;
-      failed.error_code = context.tell(KafkaError::not_leader_or_follower);
-      failed.error_message = barrier ? room.refusal("partitions") : barrier.error().message;
+      failed.error_code =
+          context.code_of(to_kafka(ApiClass::describe_producers, ErrorCode::unavailable));
+      failed.error_message = room.refusal("partitions");
     }
   }
   co_return response;

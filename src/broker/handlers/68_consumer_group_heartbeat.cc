@@ -1,22 +1,22 @@
 // 68 ConsumerGroupHeartbeat, versions 0-1.
 //
-// Serves: members of the consumer protocol (KIP-848). Epoch 0 joins, -1 leaves, -2 is the temporary
-// leave of a static member; a member that sends everything is told everything. A member of version
-// 0 may leave its id to us. Regular expressions (1+) in RE2's syntax: INVALID_REGULAR_EXPRESSION.
-// Unknown assignors: UNSUPPORTED_ASSIGNOR. FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID,
-// UNRELEASED_INSTANCE_ID, FENCED_INSTANCE_ID, GROUP_MAX_SIZE_REACHED and GROUP_ID_NOT_FOUND (also
-// for a classic group that may not be upgraded) come from the fold or after a barrier.
-// INVALID_REQUEST names the field. UNSUPPORTED_VERSION where the protocol is switched off.
+//   v0  members of the consumer protocol (KIP-848), which may leave their id to the broker
+//   v1  members bring their id; subscriptions by regular expression, in RE2's syntax
+//
+// Epoch 0 joins, -1 leaves, and -2 is the temporary leave of a static member. A member that sends
+// everything is told everything. Refusals that depend on the group come from the fold or after a
+// barrier; a classic group that may not be upgraded is GROUP_ID_NOT_FOUND. If the protocol is
+// switched off, the answer is UNSUPPORTED_VERSION.
 #include <algorithm>
 
 #include "api/consumer_groups.h"
+#include "api/limits.h"
 #include "broker/config/group_settings.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
 #include "broker/refusal_text.h"
 #include "broker/serve.h"
-#include "state/limits.h"
 #include "wire/consumer_group_heartbeat.h"
 
 namespace weir::broker::handlers {
@@ -61,19 +61,31 @@ Problem check_sizes(const Request& request) {
     return invalid("An id in the request is longer than " + std::to_string(kGroupIdBytesMax) +
                    " bytes.");
   if (!request.subscribed_topic_names) return {};
-  if (request.subscribed_topic_names->size() > state::kTopicsPerConsumerMax)
-    return invalid("More than " + std::to_string(state::kTopicsPerConsumerMax) +
+  if (request.subscribed_topic_names->size() > api::kTopicsPerConsumerMax)
+    return invalid("More than " + std::to_string(api::kTopicsPerConsumerMax) +
                    " topics in SubscribedTopicNames; use SubscribedTopicRegex.");
   for (const std::string& name : *request.subscribed_topic_names)
-    if (name.size() > state::kTopicNameBytesMax)
+    if (name.size() > api::kTopicNameBytesMax)
       return invalid("A name in SubscribedTopicNames is too long for a topic.");
   return {};
 }
 
-Problem check(const Request& request, std::int16_t version, const config::GroupSettings& settings) {
+KafkaError check_rights(const Access& access, const Request& request) {
+  const KafkaError denied = access.check(Operation::read, Resource::group(request.group_id));
+  if (denied != KafkaError::none || !request.subscribed_topic_names) return denied;
+  for (const std::string& name : *request.subscribed_topic_names)
+    if (!access.allows(Operation::describe, Resource::topic(name)))
+      return KafkaError::topic_authorization_failed;
+  return KafkaError::none;
+}
+
+Problem check(const Access& access, const Request& request, const config::GroupSettings& settings) {
   if (!settings.enabled)
     return {KafkaError::unsupported_version, "The consumer group protocol is switched off."};
-  bool needs_id = version >= 1 || request.member_epoch > 0 || request.member_epoch == kLeaves;
+  if (const KafkaError denied = check_rights(access, request); denied != KafkaError::none)
+    return {denied, kForbiddenText};
+  const bool needs_id =
+      access.context().version >= 1 || request.member_epoch > 0 || request.member_epoch == kLeaves;
   if (needs_id && request.member_id.empty()) return invalid("MemberId can't be empty.");
   if (request.group_id.empty()) return invalid("GroupId can't be empty.");
   if (empty(request.instance_id)) return invalid("InstanceId can't be empty.");
@@ -92,7 +104,8 @@ Problem check(const Request& request, std::int16_t version, const config::GroupS
                                                   " is not supported. Supported assignors: " +
                                                   config::join_list(settings.assignors) + "."};
   if (request.subscribed_topic_regex && !request.subscribed_topic_regex->empty()) {
-    std::string problem = engine::regex_problem(*request.subscribed_topic_regex);
+    const api::ConsumerGroupApi& groups = access.broker().engine().consumer_groups();
+    std::string problem = groups.regex_problem(*request.subscribed_topic_regex);
     if (!problem.empty())
       return {KafkaError::invalid_regular_expression,
               "SubscribedTopicRegex `" + *request.subscribed_topic_regex +
@@ -101,7 +114,7 @@ Problem check(const Request& request, std::int16_t version, const config::GroupS
   return {};
 }
 
-engine::ConsumerGroupSettings engine_settings(const config::GroupSettings& settings) {
+api::ConsumerGroupSettings engine_settings(const config::GroupSettings& settings) {
   return {.session_timeout_ms = settings.session_timeout_ms,
           .assignment_interval_ms = settings.assignment_interval_ms,
           .members_max = settings.members_max,
@@ -110,8 +123,8 @@ engine::ConsumerGroupSettings engine_settings(const config::GroupSettings& setti
           .may_downgrade = settings.may_downgrade};
 }
 
-engine::ConsumerHeartbeat heartbeat_of(const RequestContext& context, Request& request) {
-  engine::ConsumerHeartbeat out;
+api::ConsumerHeartbeat heartbeat_of(const RequestContext& context, Request& request) {
+  api::ConsumerHeartbeat out;
   out.group = request.group_id;
   out.member = request.member_id;
   out.epoch = request.member_epoch;
@@ -131,22 +144,21 @@ engine::ConsumerHeartbeat heartbeat_of(const RequestContext& context, Request& r
   return out;
 }
 
-void fill(const state::PartitionList& assignment, Response& response) {
+void fill(const api::PartitionList& assignment, Response& response) {
   auto& topics = response.assignment.emplace().topic_partitions;
-  for (const state::PartitionRef& at : assignment) {
+  for (const api::PartitionRef& at : assignment) {
     if (topics.empty() || topics.back().topic_id != at.topic)
       topics.push_back({.topic_id = at.topic, .partitions = {}});
     topics.back().partitions.push_back(at.partition.value);
   }
 }
 
-void refuse(const RequestContext& context, const engine::GroupOutcome& outcome,
-            Response& response) {
+void refuse(const RequestContext& context, const api::Outcome& outcome, Response& response) {
   // A group of another kind is as good as none here.
-  const KafkaError error = outcome.refusal == state::Refusal::group_exists
+  const KafkaError error = outcome.refusal == api::Refusal::group_exists
                                ? KafkaError::group_id_not_found
-                               : error_of(outcome);
-  response.error_code = context.tell(error);
+                               : error_of(context, outcome);
+  response.error_code = context.code_of(error);
   response.error_message =
       outcome.failure ? outcome.failure->message : refusal_text(outcome.refusal);
 }
@@ -155,19 +167,19 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   Response response;
   const config::GroupSettings settings =
       config::group_settings(broker.config_sources(), request.group_id);
-  Problem problem = check(request, context.version, settings);
+  Problem problem = check(Access(broker, context), request, settings);
   if (problem.error != KafkaError::none) {
-    response.error_code = context.tell(problem.error);
+    response.error_code = context.code_of(problem.error);
     response.error_message = std::move(problem.message);
     co_return response;
   }
   const MonoTime deadline = deadline_of(context.api_key, context.arrived);
-  if (request.member_id.empty() && request.member_epoch == kJoins)
-    request.member_id = new_member_id(broker, context, std::nullopt);
+  const bool drawn = request.member_id.empty() && request.member_epoch == kJoins;
+  if (drawn) request.member_id = new_member_id(broker, context, std::nullopt);
   if (request.member_epoch < 0) {
-    engine::MemberId leaving{
+    api::MemberId leaving{
         .group = request.group_id, .member = request.member_id, .instance = request.instance_id};
-    engine::GroupOutcome outcome = co_await broker.engine().consumer_groups().leave(
+    api::Outcome outcome = co_await broker.engine().consumer_groups().leave(
         std::move(leaving), request.member_epoch == kLeavesForAWhile, engine_settings(settings),
         deadline);
     if (!outcome.ok()) refuse(context, outcome, response);
@@ -176,9 +188,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     response.member_epoch = request.member_epoch;
     co_return response;
   }
-  engine::ConsumerHeartbeat heartbeat = heartbeat_of(context, request);
+  api::ConsumerHeartbeat heartbeat = heartbeat_of(context, request);
+  heartbeat.member_is_drawn = drawn;
   heartbeat.settings = engine_settings(settings);
-  engine::ConsumerHeartbeatAnswer answer =
+  api::ConsumerHeartbeatAnswer answer =
       co_await broker.engine().consumer_groups().heartbeat(std::move(heartbeat), deadline);
   if (!answer.ok()) {
     refuse(context, answer, response);

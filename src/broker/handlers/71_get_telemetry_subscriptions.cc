@@ -1,9 +1,10 @@
-// 71 GetTelemetrySubscriptions, version 0 (KIP-714).
+// 71 GetTelemetrySubscriptions, version 0.
 //
-// Serves: a client without an instance id gets one; every client gets the union of the
-// subscriptions that match it: prefixes of metric names, the shortest interval, the number under
-// which it shall push. Asking again before the interval is over: THROTTLING_QUOTA_EXCEEDED, unless
-// a push was refused. All brokers answer alike, so the push may go to another.
+//   v0  an instance id, and which metrics to push how often (KIP-714)
+//
+// A client gets the union of the subscriptions that match it, with the shortest interval. Asking
+// again before that is over is THROTTLING_QUOTA_EXCEEDED, unless a push was refused. All brokers
+// answer alike, so the push may go to another.
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/telemetry_client.h"
 #include "broker/serve.h"
@@ -26,10 +27,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const Uuid instance = request.client_instance_id.is_nil() ? broker.random().id128<Uuid>()
                                                             : request.client_instance_id;
   const telemetry::Subscription subscription =
-      broker.subscriptions().of(broker.catalog(), instance, telemetry_client(context, instance));
+      broker.subscription_of(instance, telemetry_client(context, instance));
   if (broker.client_metrics().ask(instance, subscription.interval, broker.loop().now()) !=
       ClientMetrics::Ask::accepted) {
-    response.error_code = context.tell(KafkaError::throttling_quota_exceeded);
+    response.error_code = context.code_of(KafkaError::throttling_quota_exceeded);
     co_return response;
   }
   response.client_instance_id = instance;

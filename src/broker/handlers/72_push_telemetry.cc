@@ -1,13 +1,15 @@
-// 72 PushTelemetry, version 0 (KIP-714).
+// 72 PushTelemetry, version 0.
 //
-// Serves: metrics as OTLP, decompressed within a limit, kept in bounded number and shown by
-// /metrics of this broker. No instance id, or a push after the last: INVALID_REQUEST. Too early:
-// THROTTLING_QUOTA_EXCEEDED. Under an outdated number: UNKNOWN_SUBSCRIPTION_ID, the client asks
-// again. Unknown codecs: UNSUPPORTED_COMPRESSION_TYPE. Over `telemetry.max.bytes`:
-// TELEMETRY_TOO_LARGE. What is no OTLP message: INVALID_RECORD.
+//   v0  metrics as OTLP, plain or compressed (KIP-714)
+//
+// Metrics are decompressed within a limit, kept in bounded number, and shown by /metrics of this
+// broker. A push that comes too early is THROTTLING_QUOTA_EXCEEDED. One for an outdated
+// subscription is UNKNOWN_SUBSCRIPTION_ID, and the client asks for the new one.
+#include "broker/deadlines.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/telemetry_client.h"
 #include "broker/limits.h"
+#include "broker/memory_budget.h"
 #include "broker/serve.h"
 #include "codec/codec.h"
 #include "rt/workers.h"
@@ -20,8 +22,8 @@ using Request = wire::PushTelemetryRequest;
 using Response = wire::PushTelemetryResponse;
 using telemetry::ClientMetrics;
 
-KafkaError judge(Broker& broker, const Request& request,
-                 const telemetry::Subscription& subscription) {
+KafkaError admit_push(Broker& broker, const Request& request,
+                      const telemetry::Subscription& subscription) {
   if (request.client_instance_id.is_nil()) return KafkaError::invalid_request;
   switch (broker.client_metrics().push(request.client_instance_id, subscription.interval,
                                        request.terminating, broker.loop().now())) {
@@ -40,22 +42,34 @@ KafkaError judge(Broker& broker, const Request& request,
   return KafkaError::none;
 }
 
-Result<std::vector<telemetry::Point>> read(const Request& request) {
+Result<std::vector<telemetry::Point>> read(const Request& request, std::size_t plain_bytes_max) {
   Result<Buffer> plain = codec::decompress(static_cast<codec::Codec>(request.compression_type),
-                                           request.metrics.view(), kTelemetryPlainBytesMax);
+                                           request.metrics.view(), plain_bytes_max);
   if (!plain) return std::unexpected(plain.error());
   return telemetry::read_metrics(plain->data(), kTelemetryPointsMax);
+}
+
+rt::Task<Result<std::vector<telemetry::Point>>> read_within_memory(Broker& broker,
+                                                                   const Request& request,
+                                                                   MonoTime deadline) {
+  SharedPool& decode = broker.memory().decode;
+  // The decompressor's output grows by doubling.
+  const std::size_t bytes = std::min(2 * kTelemetryPlainBytesMax, decode.pool().bytes_max());
+  if (!co_await decode.reserve(broker.loop(), bytes, deadline))
+    co_return fail(ErrorCode::too_large, "no memory came free for the metrics");
+  const PoolHold hold(decode.pool(), bytes);
+  co_return co_await rt::run_blocking(broker.loop(), broker.workers(),
+                                      [&] { return read(request, bytes / 2); });
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   Response response;
   const Uuid instance = request.client_instance_id;
   const telemetry::ClientTraits client = telemetry_client(context, instance);
-  KafkaError error =
-      judge(broker, request, broker.subscriptions().of(broker.catalog(), instance, client));
+  KafkaError error = admit_push(broker, request, broker.subscription_of(instance, client));
   if (error == KafkaError::none && request.metrics.size() != 0) {
     const Result<std::vector<telemetry::Point>> points =
-        co_await rt::run_blocking(broker.loop(), broker.workers(), [&] { return read(request); });
+        co_await read_within_memory(broker, request, deadline_of(context.api_key, context.arrived));
     if (points)
       broker.client_metrics().store(instance, client, *points);
     else
@@ -66,7 +80,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   if (error == KafkaError::unknown_subscription_id ||
       error == KafkaError::unsupported_compression_type)
     broker.client_metrics().refused(instance);
-  response.error_code = context.tell(error);
+  response.error_code = context.code_of(error);
   co_return response;
 }
 

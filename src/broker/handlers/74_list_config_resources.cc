@@ -1,13 +1,15 @@
-// 74 ListConfigResources, versions 0-1 (KIP-1142).
+// 74 ListConfigResources, versions 0-1.
 //
-// Serves: the names of what configs can be asked for: topics, brokers, broker loggers (one name per
-// broker, though there are none), client metrics subscriptions, groups that have configs. Version 0
-// and an empty list in version 1 mean: subscriptions alone, and all types. Types that are not
-// served: UNSUPPORTED_VERSION, as in Kafka. Everything after a barrier.
+//   v0  subscriptions of client metrics
+//   v1  also topics, brokers, broker loggers and groups; an empty list means all (KIP-1142)
+//
+// Everything is said after a barrier. Only groups that have configs are listed. Each broker is
+// listed as a logger too, though it has none. As in Kafka, other types are UNSUPPORTED_VERSION.
 #include <algorithm>
 
-#include "broker/deadlines.h"
-#include "broker/handlers/config_resources.h"
+#include "broker/access/resolve.h"
+#include "broker/access/stored_configs.h"
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
 #include "broker/serve.h"
 #include "wire/list_config_resources.h"
@@ -18,62 +20,65 @@ namespace {
 using Request = wire::ListConfigResourcesRequest;
 using Response = wire::ListConfigResourcesResponse;
 
-constexpr ResourceKind kKinds[] = {ResourceKind::topic, ResourceKind::broker,
-                                   ResourceKind::broker_logger, ResourceKind::client_metrics,
-                                   ResourceKind::group};
+constexpr api::ConfigResource kKinds[] = {
+    api::ConfigResource::topic, api::ConfigResource::broker, api::ConfigResource::broker_logger,
+    api::ConfigResource::client_metrics, api::ConfigResource::group};
 
 bool is_served(std::int8_t type) {
-  return std::ranges::find(kKinds, static_cast<ResourceKind>(type)) != std::end(kKinds);
+  return std::ranges::find(kKinds, static_cast<api::ConfigResource>(type)) != std::end(kKinds);
 }
 
-void list(const Broker& broker, ResourceKind kind, Response& response) {
+void list(const Access& access, api::ConfigResource kind, Response& response) {
+  const Broker& broker = access.broker();
+  const TopicView topics(access, TopicRight::on_cluster(Operation::describe_configs));
   const auto add = [&](const std::string& name) {
     response.config_resources.push_back(
         {.resource_name = name, .resource_type = static_cast<std::int8_t>(kind)});
   };
   switch (kind) {
-    case ResourceKind::topic:
-      broker.catalog().visit_topics("", [&](const state::TopicInfo& topic) {
+    case api::ConfigResource::none: break;
+    case api::ConfigResource::topic:
+      topics.visit("", [&](const api::TopicInfo& topic) {
         add(topic.name);
         return true;
       });
       break;
-    case ResourceKind::broker:
-    case ResourceKind::broker_logger: {
+    case api::ConfigResource::broker:
+    case api::ConfigResource::broker_logger: {
       std::optional<NodeId> last;
-      for (const state::BrokerInfo& info : broker.catalog().brokers())
+      for (const api::BrokerInfo& info : broker.live_brokers())
         if (std::exchange(last, info.node_id) != info.node_id)
           add(std::to_string(info.node_id.value));
       break;
     }
-    case ResourceKind::client_metrics:
-    case ResourceKind::group:
-      broker.catalog().visit_resources(
-          static_cast<state::ResourceType>(kind),
-          [&](const std::string& name, const state::ConfigMap&) { add(name); });
+    case api::ConfigResource::client_metrics:
+    case api::ConfigResource::group:
+      for (const std::string& name : configured_names(broker, kind)) add(name);
       break;
   }
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
+  const Access access(broker, context);
+  if (!access.allows(Operation::describe_configs, Resource::cluster()))
+    co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed)};
   Response response;
   std::vector<std::int8_t> types = request.resource_types;
-  if (context.version == 0) types = {static_cast<std::int8_t>(ResourceKind::client_metrics)};
+  if (context.version == 0) types = {static_cast<std::int8_t>(api::ConfigResource::client_metrics)};
   if (types.empty())
-    for (ResourceKind kind : kKinds) types.push_back(static_cast<std::int8_t>(kind));
+    for (api::ConfigResource kind : kKinds) types.push_back(static_cast<std::int8_t>(kind));
   if (!std::ranges::all_of(types, is_served)) {
-    response.error_code = context.tell(KafkaError::unsupported_version);
+    response.error_code = context.code_of(KafkaError::unsupported_version);
     co_return response;
   }
-  const Result<void> barrier =
-      co_await broker.engine().barrier(deadline_of(context.api_key, context.arrived));
+  const Result<void> barrier = co_await access.barrier();
   if (!barrier) {
-    response.error_code = context.tell(to_kafka(ApiClass::admin, barrier.error().code));
+    response.error_code = context.code_of(to_kafka(ApiClass::admin, barrier.error().code));
     co_return response;
   }
-  for (ResourceKind kind : kKinds)
+  for (api::ConfigResource kind : kKinds)
     if (std::ranges::find(types, static_cast<std::int8_t>(kind)) != types.end())
-      list(broker, kind, response);
+      list(access, kind, response);
   co_return response;
 }
 

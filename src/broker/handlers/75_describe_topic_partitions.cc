@@ -1,13 +1,15 @@
-// 75 DescribeTopicPartitions, version 0 (KIP-966).
+// 75 DescribeTopicPartitions, version 0.
 //
-// Serves: all topics or the named ones, in name order, in pages: at most
-// `response_partition_limit` partitions, bounded by `max.request.partition.size.limit`; the cursor
-// of an answer is where the next one begins. Unknown named topics after a barrier. Eligible leader
-// replicas: none, for every broker is eligible.
+//   v0  all topics or the named ones, in name order and in pages (KIP-966)
+//
+// A page has at most `response_partition_limit` partitions, bounded by
+// `max.request.partition.size.limit`, and its cursor is where the next one begins. No eligible
+// leader replicas are listed, because every broker is eligible.
 #include <algorithm>
 #include <set>
 
-#include "broker/deadlines.h"
+#include "broker/access/resolve.h"
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/partition_layout.h"
 #include "broker/serve.h"
@@ -22,12 +24,13 @@ using Response = wire::DescribeTopicPartitionsResponse;
 using Topic = Response::DescribeTopicPartitionsResponseTopic;
 
 struct Page {
+  const Access& access;
   Response response;
   std::int64_t left = 0;
 };
 
 /// False when the page is full; the cursor is then set.
-bool add_topic(const Placement& placement, const state::TopicInfo& topic, std::int32_t from,
+bool add_topic(const Placement& placement, const api::TopicInfo& topic, std::int32_t from,
                Page& page) {
   if (page.left == 0) {
     page.response.next_cursor = {.topic_name = topic.name, .partition_index = from};
@@ -36,6 +39,7 @@ bool add_topic(const Placement& placement, const state::TopicInfo& topic, std::i
   Topic& out = page.response.topics.emplace_back();
   out.name = topic.name;
   out.topic_id = topic.id;
+  out.topic_authorized_operations = page.access.operations_on(Resource::topic(topic.name));
   for (std::int32_t p = from; p < topic.partitions; ++p) {
     if (page.left == 0) {
       page.response.next_cursor = {.topic_name = topic.name, .partition_index = p};
@@ -58,14 +62,8 @@ bool add_topic(const Placement& placement, const state::TopicInfo& topic, std::i
 void add_refused(const RequestContext& context, const std::string& name, KafkaError error,
                  Page& page) {
   Topic& out = page.response.topics.emplace_back();
-  out.error_code = context.tell(error);
+  out.error_code = context.code_of(error);
   out.name = name;
-}
-
-bool any_unknown(const Broker& broker, const std::set<std::string>& names) {
-  return std::ranges::any_of(names, [&](const std::string& name) {
-    return !broker.catalog().topic(std::string_view(name));
-  });
 }
 
 std::int64_t page_limit(const Broker& broker, const Request& request) {
@@ -75,36 +73,42 @@ std::int64_t page_limit(const Broker& broker, const Request& request) {
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
-  Page page;
+  const Access access(broker, context);
+  Page page{.access = access};
   const bool all = request.topics.empty();
   const std::string from = request.cursor ? request.cursor->topic_name : "";
-  const std::int32_t from_partition =
-      request.cursor ? std::max(request.cursor->partition_index, 0) : 0;
-  std::set<std::string> names;
+  const std::int32_t from_partition = request.cursor ? request.cursor->partition_index : 0;
+  if (from_partition < 0) {
+    for (const auto& topic : request.topics)
+      add_refused(context, topic.name, KafkaError::invalid_request, page);
+    co_return std::move(page.response);
+  }
+  std::set<std::string_view> sorted;
   for (const auto& topic : request.topics)
-    if (topic.name >= from) names.insert(topic.name);
-  Result<void> barrier;
-  if (any_unknown(broker, names))
-    barrier = co_await broker.engine().barrier(deadline_of(context.api_key, context.arrived));
+    if (topic.name >= from) sorted.insert(topic.name);
+  Names names;
+  names.reserve(sorted.size());
+  for (const std::string_view name : sorted) names.push_back({.name = std::string(name)});
+  const TopicView topics = co_await resolve(access, names, Operation::describe);
   page.left = page_limit(broker, request);
   const Placement placement(broker.engine(), context.connection.listener, context.zone);
   const auto start = [&](const std::string& name) { return name == from ? from_partition : 0; };
   if (all && placement.known())
-    broker.catalog().visit_topics(from, [&](const state::TopicInfo& topic) {
+    topics.visit(from, [&](const api::TopicInfo& topic) {
       return add_topic(placement, topic, start(topic.name), page);
     });
-  for (const std::string& name : names) {
-    const state::TopicInfo* topic = broker.catalog().topic(std::string_view(name));
-    if (topic && placement.known()) {
-      if (!add_topic(placement, *topic, start(name), page)) break;
+  for (const api::NamedTopic& named : names) {
+    const Lookup found = topics.find(named.name);
+    if (found && placement.known()) {
+      if (!add_topic(placement, *found.topic, start(named.name), page)) break;
       continue;
     }
-    KafkaError error = KafkaError::leader_not_available;
-    if (!topic && !topic_name_problem(name).empty())
+    KafkaError error = found.error;
+    if (found)
+      error = to_kafka(ApiClass::metadata, ErrorCode::unavailable);
+    else if (found.finding != Finding::forbidden && !topic_name_problem(named.name).empty())
       error = KafkaError::invalid_topic_exception;
-    else if (!topic && barrier)
-      error = KafkaError::unknown_topic_or_partition;
-    add_refused(context, name, error, page);
+    add_refused(context, named.name, error, page);
   }
   co_return std::move(page.response);
 }

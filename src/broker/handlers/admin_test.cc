@@ -2,8 +2,8 @@
 // that show or change the cluster as a whole: quorum, features, brokers, config resources.
 #include <gtest/gtest.h>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/rig.h"
 #include "wire/alter_partition_reassignments.h"
 #include "wire/alter_replica_log_dirs.h"
@@ -54,7 +54,7 @@ class AdminApis : public ::testing::Test {
   bool may_change_factor = true;
 };
 
-TEST_F(AdminApis, NoElectionIsEverNeeded) {
+TEST_F(AdminApis, no_election_is_ever_needed) {
   for (std::int16_t v = 0; v <= 2; ++v) {
     wire::ElectLeadersRequest request;
     request.topic_partitions.emplace();
@@ -76,7 +76,7 @@ TEST_F(AdminApis, NoElectionIsEverNeeded) {
             code(KafkaError::invalid_request));
 }
 
-TEST_F(AdminApis, AnUnknownTopicIsSaidAfterABarrierOnly) {
+TEST_F(AdminApis, an_unknown_topic_is_said_after_a_barrier_only) {
   rig.engine.failure = ErrorCode::unavailable;
   wire::ElectLeadersRequest request;
   request.topic_partitions.emplace();
@@ -86,7 +86,7 @@ TEST_F(AdminApis, AnUnknownTopicIsSaidAfterABarrierOnly) {
             code(KafkaError::request_timed_out));
 }
 
-TEST_F(AdminApis, AReassignmentToWhatIsThereIsDone) {
+TEST_F(AdminApis, a_reassignment_to_what_is_there_is_done) {
   EXPECT_EQ(reassign("t", 0, {{1}}), 0);
   rig.engine.state.add_broker(2, std::nullopt);
   rig.engine.state.find("t")->replication_factor = 2;
@@ -98,7 +98,7 @@ TEST_F(AdminApis, AReassignmentToWhatIsThereIsDone) {
   EXPECT_TRUE(listed.topics.empty());
 }
 
-TEST_F(AdminApis, AReassignmentToOtherBrokersIsTakenAndHasNoEffect) {
+TEST_F(AdminApis, a_reassignment_to_other_brokers_is_taken_and_has_no_effect) {
   rig.engine.state.add_broker(2, std::nullopt);
   rig.engine.state.add_broker(3, std::nullopt);
   rig.engine.state.find("t")->replication_factor = 2;
@@ -109,7 +109,7 @@ TEST_F(AdminApis, AReassignmentToOtherBrokersIsTakenAndHasNoEffect) {
   EXPECT_TRUE(client.call<wire::ListPartitionReassignmentsResponse>(list, 0).topics.empty());
 }
 
-TEST_F(AdminApis, AReassignmentThatKafkaRefusesIsRefusedWithTheReason) {
+TEST_F(AdminApis, a_reassignment_that_kafka_refuses_is_refused_with_the_reason) {
   rig.engine.state.add_broker(2, std::nullopt);
   rig.engine.state.find("t")->replication_factor = 2;
   const std::int16_t invalid = code(KafkaError::invalid_replica_assignment);
@@ -126,7 +126,7 @@ TEST_F(AdminApis, AReassignmentThatKafkaRefusesIsRefusedWithTheReason) {
   EXPECT_EQ(reassign("t", 0, {{2, 1}}), 0);
 }
 
-TEST_F(AdminApis, ProducersAreWhatThePartitionRemembers) {
+TEST_F(AdminApis, producers_are_what_the_partition_remembers) {
   const TopicId topic = rig.engine.state.find("t")->id;
   rig.engine.state.add_producer({topic, PartitionIndex(1)}, {.id = ProducerId(7),
                                                              .epoch = ProducerEpoch(2),
@@ -158,7 +158,7 @@ TEST_F(AdminApis, ProducersAreWhatThePartitionRemembers) {
       << "nothing is told, and nothing called unknown, from a state that may be stale";
 }
 
-TEST_F(AdminApis, TheStoreIsTheOnlyLogDirectory) {
+TEST_F(AdminApis, the_store_is_the_only_log_directory) {
   wire::AlterReplicaLogDirsRequest request;
   request.dirs.push_back({.path = "store"});
   request.dirs[0].topics.push_back({.name = "t", .partitions = {0, 9}});
@@ -174,7 +174,7 @@ TEST_F(AdminApis, TheStoreIsTheOnlyLogDirectory) {
   }
 }
 
-TEST_F(AdminApis, TheQuorumIsTheCommitLogAsThisBrokerSeesIt) {
+TEST_F(AdminApis, the_quorum_is_the_commit_log_as_this_broker_sees_it) {
   rig.engine.state.add_broker(2, std::nullopt);
   wire::DescribeQuorumRequest request;
   request.topics.push_back({.topic_name = "__cluster_metadata"});
@@ -197,14 +197,14 @@ TEST_F(AdminApis, TheQuorumIsTheCommitLogAsThisBrokerSeesIt) {
   }
 }
 
-TEST_F(AdminApis, FeaturesHaveTheLevelsThatTheyHave) {
+TEST_F(AdminApis, features_have_the_levels_that_they_have) {
   EXPECT_EQ(update("metadata.version", 33), 0);
   EXPECT_EQ(update("metadata.version", 30), code(KafkaError::invalid_update_version));
   EXPECT_NE(message.find("versions 33 to 33"), std::string::npos) << message;
   EXPECT_EQ(update("metadata.version", 30, 3), code(KafkaError::invalid_update_version));
   EXPECT_EQ(update("no.such", 1), code(KafkaError::invalid_update_version));
   EXPECT_NE(message.find("does not support this feature"), std::string::npos);
-  EXPECT_EQ(update("weir.version", 2), code(KafkaError::invalid_update_version));
+  EXPECT_EQ(update("weir.version", 99), code(KafkaError::invalid_update_version));
   EXPECT_EQ(update("weir.version", 1), 0);
   EXPECT_EQ(update("weir.version", 1, 9), code(KafkaError::invalid_request));
   wire::UpdateFeaturesRequest twice;
@@ -216,7 +216,7 @@ TEST_F(AdminApis, FeaturesHaveTheLevelsThatTheyHave) {
   EXPECT_EQ(response.results[1].error_code, code(KafkaError::invalid_request));
 }
 
-TEST_F(AdminApis, ADeadBrokerIsUnregistered) {
+TEST_F(AdminApis, a_dead_broker_is_unregistered) {
   const auto unregister = [&](std::int32_t id) {
     wire::UnregisterBrokerRequest request{.broker_id = id};
     return client.call<wire::UnregisterBrokerResponse>(request, 0).error_code;
@@ -228,10 +228,10 @@ TEST_F(AdminApis, ADeadBrokerIsUnregistered) {
   EXPECT_EQ(unregister(1), code(KafkaError::invalid_request)) << "it answers, so it lives";
 }
 
-TEST_F(AdminApis, ConfigResourcesAreListedByType) {
+TEST_F(AdminApis, config_resources_are_listed_by_type) {
   rig.engine.state.add_broker(2, std::nullopt);
-  rig.engine.state.change_resource(state::ResourceType::client_metrics, "s", "metrics", "*");
-  rig.engine.state.change_resource(state::ResourceType::group, "g", "k", "v");
+  rig.engine.state.change_resource(api::ConfigResource::client_metrics, "s", "metrics", "*");
+  rig.engine.state.change_resource(api::ConfigResource::group, "g", "k", "v");
   const auto list = [&](std::vector<std::int8_t> types, std::int16_t version) {
     wire::ListConfigResourcesRequest request{.resource_types = std::move(types)};
     auto response = client.call<wire::ListConfigResourcesResponse>(request, version);

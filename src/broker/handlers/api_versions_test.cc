@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/rig.h"
 #include "wire/api_versions.h"
 
@@ -14,7 +14,7 @@ using Response = wire::ApiVersionsResponse;
 
 Request request() { return {.client_software_name = "test", .client_software_version = "1.0"}; }
 
-TEST(ApiVersions, AdvertisesExactlyWhatTheTableServes) {
+TEST(ApiVersions, advertises_exactly_what_the_table_serves) {
   Rig rig(handler_table());
   auto client = rig.connect();
   for (std::int16_t v = Request::kVersionMin; v <= Request::kVersionMax; ++v) {
@@ -26,7 +26,7 @@ TEST(ApiVersions, AdvertisesExactlyWhatTheTableServes) {
   }
 }
 
-TEST(ApiVersions, ListsProduceFromZeroThoughItIsRefused) {
+TEST(ApiVersions, lists_produce_from_zero_though_it_is_refused) {
   Rig rig(handler_table());
   auto client = rig.connect();
   Response response = client.call<Response>(request(), 3);
@@ -38,7 +38,7 @@ TEST(ApiVersions, ListsProduceFromZeroThoughItIsRefused) {
   EXPECT_EQ(rig.log.count("unsupported version 2 of Produce"), 1u);
 }
 
-TEST(ApiVersions, AVersionAboveOursIsAnsweredInVersionZeroWithItsOneRow) {
+TEST(ApiVersions, a_version_above_ours_is_answered_in_version_zero_with_its_one_row) {
   Rig rig(handler_table());
   auto client = rig.connect();
   // Key 18, version 99, correlation 7, client id "x", empty tags, and a body of another world.
@@ -57,7 +57,7 @@ TEST(ApiVersions, AVersionAboveOursIsAnsweredInVersionZeroWithItsOneRow) {
   EXPECT_EQ(client.call<Response>(request(), 3).error_code, 0);
 }
 
-TEST(ApiVersions, AdvertisesTheFeaturesWhoseApisAreServed) {
+TEST(ApiVersions, advertises_the_features_whose_apis_are_served) {
   Rig rig(handler_table());
   auto client = rig.connect();
   EXPECT_TRUE(client.call<Response>(request(), 2).supported_features.empty());
@@ -73,7 +73,7 @@ TEST(ApiVersions, AdvertisesTheFeaturesWhoseApisAreServed) {
   EXPECT_EQ(response.finalized_features_epoch, 41) << "the folded position";
 }
 
-TEST(ApiVersions, NoDefaultTaggedFieldIsSent) {
+TEST(ApiVersions, no_default_tagged_field_is_sent) {
   Rig rig(handler_table());
   rig.engine.level = FeatureLevel(0);
   auto client = rig.connect();
@@ -86,13 +86,31 @@ TEST(ApiVersions, NoDefaultTaggedFieldIsSent) {
   EXPECT_EQ(frame->view().back(), std::byte{0});
 }
 
-TEST(ApiVersions, BadSoftwareNamesAreInvalid) {
+TEST(ApiVersions, bad_software_names_are_invalid) {
   Rig rig(handler_table());
   auto client = rig.connect();
   for (std::string name : {"", "-a", "a b", "a\"b"}) {
     Request bad{.client_software_name = name, .client_software_version = "1"};
     EXPECT_EQ(client.call<Response>(bad, 3).error_code, code(KafkaError::invalid_request)) << name;
   }
+}
+
+TEST(ApiVersions, a_client_that_meant_another_cluster_or_node_must_bootstrap_again) {
+  Rig rig(handler_table());
+  auto client = rig.connect();
+  const auto ask = [&](std::string cluster, std::int32_t node) {
+    Request asked = request();
+    asked.cluster_id = std::move(cluster);
+    asked.node_id = node;
+    const Response response = client.call<Response>(asked, 5);
+    EXPECT_EQ(response.api_keys.empty(), response.error_code != 0);
+    return response.error_code;
+  };
+  EXPECT_EQ(ask("test-cluster", 1), 0);
+  EXPECT_EQ(ask("test-cluster", 2), code(KafkaError::rebootstrap_required));
+  rig.engine.state.share_identity();
+  EXPECT_EQ(ask("test-cluster", 2), 0) << "a balancer leads to any node";
+  EXPECT_EQ(ask("another", 1), code(KafkaError::rebootstrap_required));
 }
 
 }  // namespace

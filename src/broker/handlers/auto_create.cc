@@ -1,19 +1,43 @@
 #include "broker/handlers/auto_create.h"
 
 #include "base/narrow.h"
+#include "broker/deadlines.h"
 #include "broker/error_map.h"
+#include "broker/handlers/create_topics_check.h"
+#include "broker/limits.h"
 #include "broker/topic_names.h"
 
 namespace weir::broker::handlers {
+namespace {
 
-rt::Task<CreationErrors> auto_create(Broker& broker, std::vector<std::string> names,
-                                     MonoTime deadline) {
+/// Returns the valid names that a barrier has proved to be unknown.
+std::vector<std::string> creatable(const TopicView& existing, const Names& names) {
+  std::vector<std::string> out;
+  for (const api::NamedTopic& named : names)
+    if (out.size() < kAutoCreateTopicsMax && named.id.is_nil() &&
+        existing.find(named.name).finding == Finding::unknown &&
+        topic_name_problem(named.name).empty() && !is_reserved_topic(named.name))
+      out.push_back(named.name);
+  return out;
+}
+
+}  // namespace
+
+rt::Task<CreationErrors> auto_create(const Access& access, const TopicView& existing,
+                                     const Names& names) {
+  const Broker& broker = access.broker();
+  const MonoTime deadline = deadline_of(access.context().api_key, access.context().arrived);
   CreationErrors errors;
   const config::Sources sources = broker.config_sources();
   if (!config::broker_boolean(sources, "auto.create.topics.enable")) co_return errors;
-  std::vector<engine::NewTopic> topics;
-  for (std::string& name : names) {
-    if (!colliding_topic(broker.catalog(), name).empty()) {
+  std::vector<api::NewTopic> topics;
+  for (std::string& name : creatable(existing, names)) {
+    if (const KafkaError denied = access.check_topic(kRightToCreate, name);
+        denied != KafkaError::none) {
+      errors[name] = denied;
+      continue;
+    }
+    if (!existing.colliding_with(name).empty()) {
       errors[name] = KafkaError::invalid_topic_exception;
       continue;
     }
@@ -26,11 +50,11 @@ rt::Task<CreationErrors> auto_create(Broker& broker, std::vector<std::string> na
   if (topics.empty()) co_return errors;
   std::vector<std::string> asked;
   asked.reserve(topics.size());
-  for (const engine::NewTopic& topic : topics) asked.push_back(topic.name);
+  for (const api::NewTopic& topic : topics) asked.push_back(topic.name);
   const auto outcomes = co_await broker.engine().create_topics(std::move(topics), deadline);
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
-    const engine::CreateTopicOutcome& outcome = outcomes[i];
-    if (outcome.ok() || outcome.refusal == state::Refusal::topic_exists) continue;
+    const api::CreateTopicOutcome& outcome = outcomes[i];
+    if (outcome.ok() || outcome.refusal == api::Refusal::topic_exists) continue;
     errors[asked[i]] = outcome.failure ? to_kafka(ApiClass::metadata, outcome.failure->code)
                                        : to_kafka(ApiClass::metadata, outcome.refusal);
   }

@@ -1,22 +1,21 @@
-// Creating topics because somebody asked about them.
+// Creating topics because somebody asked about them. Tests: metadata_test.cc.
 #pragma once
 
 #include <map>
 #include <string>
-#include <vector>
 
-#include "broker/broker.h"
-#include "broker/kafka_error.h"
+#include "broker/access/resolve.h"
+#include "broker/error_map.h"
 #include "rt/task.h"
 
 namespace weir::broker::handlers {
 
-/// What to answer for a name that could not be created; who is not in it exists now.
+/// Holds the error for each name whose creation was refused or has failed.
 using CreationErrors = std::map<std::string, KafkaError, std::less<>>;
 
 /// Creates valid, unknown names with the defaults of the broker's configs, if
 /// `auto.create.topics.enable`. Names that somebody else created meanwhile are no error.
-rt::Task<CreationErrors> auto_create(Broker& broker, std::vector<std::string> names,
-                                     MonoTime deadline);
+rt::Task<CreationErrors> auto_create(const Access& access, const TopicView& existing,
+                                     const Names& names);
 
 }  // namespace weir::broker::handlers

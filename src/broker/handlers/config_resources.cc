@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
+#include "broker/config/combinations.h"
 #include "broker/config/group_settings.h"
+#include "broker/deadlines.h"
 #include "broker/error_map.h"
 #include "broker/limits.h"
 #include "broker/refusal_text.h"
@@ -16,69 +19,49 @@ FoundResource refused(KafkaError error, std::string message) {
   return {.error = error, .message = std::move(message)};
 }
 
-FoundResource find_broker(const Broker& broker, const std::string& name, ResourceKind kind) {
-  FoundResource out{.message = {}, .kind = kind};
-  if (name.empty()) return out;
+FoundResource find_broker(const Broker& broker, const std::string& name, api::ConfigResource kind) {
+  if (name.empty()) return {.kind = kind, .stored = stored_configs(broker, NodeId(-1))};
   const auto id = config::parse_integer(name);
-  for (const state::BrokerInfo& info : broker.catalog().brokers())
-    if (id == info.node_id.value) out.node = info.node_id;
-  if (!out.node)
-    return refused(KafkaError::invalid_request, "There is no broker with the id '" + name + "'.");
-  return out;
+  for (const api::BrokerInfo& info : broker.live_brokers())
+    if (id == info.node_id.value)
+      return {.kind = kind, .stored = stored_configs(broker, info.node_id), .node = info.node_id};
+  return refused(KafkaError::invalid_request, "There is no broker with the id '" + name + "'.");
 }
 
 constexpr NamedKind kNamedKinds[] = {
-    {ResourceKind::client_metrics, config::client_metrics_defs, config::Source::client_metrics,
-     "client metrics configuration", KafkaError::invalid_request, KafkaError::invalid_request},
-    {ResourceKind::group, config::group_defs, config::Source::group, "group config name",
+    {api::ConfigResource::client_metrics, config::client_metrics_defs,
+     config::Source::client_metrics, "client metrics configuration", KafkaError::invalid_request,
+     KafkaError::invalid_request},
+    {api::ConfigResource::group, config::group_defs, config::Source::group, "group config name",
      KafkaError::invalid_config, KafkaError::invalid_config},
 };
 
-FoundResource find_named(ResourceKind kind, const std::string& name) {
+FoundResource find_named(const Broker& broker, api::ConfigResource kind, const std::string& name) {
   for (const NamedKind& named : kNamedKinds) {
     if (named.kind != kind) continue;
     if (name.empty())
       return refused(KafkaError::invalid_request, "The name of the resource is empty.");
     if (name.size() > kResourceNameBytesMax)
       return refused(KafkaError::invalid_request, "The name of the resource is too long.");
-    return {.message = {}, .kind = kind, .named = &named};
+    return {.kind = kind, .stored = stored_configs(broker, kind, name), .named = &named};
   }
   return refused(KafkaError::invalid_request, "Configs of that resource type are not served.");
 }
 
-/// The keys to set (value) or delete (none) so that the changes come true.
-using Edits = std::vector<std::pair<std::string, std::optional<std::string>>>;
+using config::Edits;
 
 struct Target {
   const Broker* broker = nullptr;
   FoundResource found;
   config::Defs defs;
-  const state::ConfigMap* set = nullptr;
-  std::int32_t version = 0;
 };
 
-Target target_of(const Broker& broker, const Alteration& alteration) {
-  Target out{.broker = &broker,
-             .found = find_resource(broker, alteration.type, alteration.name, false)};
-  if (out.found.error != KafkaError::none) return out;
-  if (out.found.topic) {
-    out.defs = config::topic_defs();
-    out.set = &out.found.topic->configs;
-    out.version = out.found.topic->config_version;
-    return out;
-  }
-  if (out.found.named) {
-    const state::ResourceType type = out.found.named->type();
-    out.defs = out.found.named->defs();
-    out.set = &broker.catalog().resource_configs(type, alteration.name);
-    out.version = broker.catalog().resource_config_version(type, alteration.name);
-    return out;
-  }
-  const NodeId node = out.found.node.value_or(NodeId(-1));
-  out.defs = config::broker_defs();
-  out.set = &broker.catalog().broker_configs(node);
-  out.version = broker.catalog().broker_config_version(node);
-  return out;
+Target target_of(const ConfigView& view, const Alteration& alteration) {
+  FoundResource found = view.find(alteration.type, alteration.name);
+  const config::Defs defs = found.topic   ? config::topic_defs()
+                            : found.named ? found.named->defs()
+                                          : config::broker_defs();
+  return {&view.access.broker(), std::move(found), defs};
 }
 
 bool is_unknown(const Target& target, Alteration& alteration, const ConfigChange& change) {
@@ -109,7 +92,8 @@ bool is_fixed(const Target& target, const config::ConfigDef& def, Alteration& al
 }
 
 std::string current_value(const Target& target, const config::ConfigDef& def) {
-  if (const std::string* value = state::find_config(*target.set, def.name)) return *value;
+  if (const std::string* value = api::find_config(*target.found.stored.values, def.name))
+    return *value;
   return def.default_value ? def.default_value : "";
 }
 
@@ -117,10 +101,14 @@ std::string current_value(const Target& target, const config::ConfigDef& def) {
 std::string edited_list(const Target& target, const config::ConfigDef& def,
                         const ConfigChange& change) {
   std::vector<std::string> items = config::split_list(current_value(target, def));
-  for (const std::string& item : config::split_list(*change.value)) {
-    const bool there = std::ranges::find(items, item) != items.end();
-    if (change.operation == Operation::append && !there) items.push_back(item);
-    if (change.operation == Operation::subtract) std::erase(items, item);
+  const std::vector<std::string> named = config::split_list(*change.value);
+  if (change.operation == ConfigOperation::append) {
+    std::set<std::string> there(items.begin(), items.end());
+    for (const std::string& item : named)
+      if (there.insert(item).second) items.push_back(item);
+  } else {
+    const std::set<std::string_view> unwanted(named.begin(), named.end());
+    std::erase_if(items, [&](const std::string& item) { return unwanted.contains(item); });
   }
   return config::join_list(items);
 }
@@ -134,7 +122,7 @@ KafkaError error_of_bad_value(const Target& target, const config::ConfigDef& def
 
 void edit_one(const Target& target, const ConfigChange& change, Alteration& alteration,
               Edits& edits) {
-  if (change.operation == Operation::remove) {
+  if (change.operation == ConfigOperation::remove) {
     edits.emplace_back(change.key, std::nullopt);
     return;
   }
@@ -145,18 +133,18 @@ void edit_one(const Target& target, const ConfigChange& change, Alteration& alte
     return alteration.refuse(KafkaError::invalid_request,
                              "Null value not supported for: " + change.key);
   std::string value = *change.value;
-  if (change.operation != Operation::set) {
+  if (change.operation != ConfigOperation::set) {
     if (def.type != config::ConfigType::list)
       return alteration.refuse(KafkaError::invalid_config,
                                "Append and subtract are for lists only: " + change.key);
     value = edited_list(target, def, change);
   }
   std::string problem = config::value_problem(def, value);
-  if (problem.empty() && target.found.kind == ResourceKind::group)
+  if (problem.empty() && target.found.kind == api::ConfigResource::group)
     problem = config::group_value_problem(target.broker->config_sources(), def, value);
   if (!problem.empty())
     return alteration.refuse(error_of_bad_value(target, def), std::move(problem));
-  edits.emplace_back(change.key, std::move(value));
+  edits.emplace_back(change.key, config::normal_form(def, value));
 }
 
 Edits edits_of(const Target& target, Alteration& alteration) {
@@ -171,9 +159,21 @@ Edits edits_of(const Target& target, Alteration& alteration) {
     if (!alteration.good()) return {};
   }
   if (!alteration.replace) return edits;
-  for (const auto& [key, value] : *target.set)
+  for (const auto& [key, value] : *target.found.stored.values)
     if (!named.contains(key)) edits.emplace_back(key, std::nullopt);
   return edits;
+}
+
+void refuse_contradiction(const Target& target, const Edits& edits, Alteration& alteration) {
+  if (target.found.named) return;
+  config::Sources sources = target.broker->config_sources();
+  sources.node = target.found.node.value_or(NodeId(-1));
+  std::string problem =
+      target.found.topic ? config::topic_edits_problem(sources, *target.found.stored.values, edits)
+                         : config::broker_edits_problem(sources, edits);
+  if (problem.empty()) return;
+  alteration.refuse(target.found.topic ? KafkaError::invalid_config : KafkaError::invalid_request,
+                    std::move(problem));
 }
 
 void refuse_repeated(std::vector<Alteration>& alterations) {
@@ -185,71 +185,81 @@ void refuse_repeated(std::vector<Alteration>& alterations) {
 }
 
 /// Computes one round of changes for the items in `pending`; those that need none leave it.
-std::vector<engine::AlterConfig> compute(const Broker& broker, std::vector<Alteration*>& pending) {
-  std::vector<engine::AlterConfig> out;
-  std::erase_if(pending, [&](Alteration* item) {
-    const Target target = target_of(broker, *item);
+/// Others run between two resources, for a request may hold many megabytes of values.
+rt::Task<std::vector<api::AlterConfig>> compute(const ConfigView& view,
+                                                std::vector<Alteration*>& pending) {
+  std::vector<api::AlterConfig> out;
+  const std::vector<Alteration*> items = std::exchange(pending, {});
+  for (Alteration* item : items) {
+    co_await rt::yield(view.access.broker().loop());
+    const Target target = target_of(view, *item);
     if (target.found.error != KafkaError::none) {
       item->refuse(target.found.error, target.found.message);
-      return true;
+      continue;
     }
     Edits edits = edits_of(target, *item);
-    if (!item->good() || edits.empty()) return true;
-    out.push_back({.resource = static_cast<engine::ConfigResource>(target.found.kind),
+    refuse_contradiction(target, edits, *item);
+    if (!item->good() || edits.empty()) continue;
+    out.push_back({.resource = target.found.kind,
                    .name = item->name,
-                   .guard_version = target.version,
+                   .guard_version = target.found.stored.version,
                    .changes = std::move(edits)});
-    return false;
-  });
-  return out;
+    pending.push_back(item);
+  }
+  co_return out;
 }
 
 }  // namespace
 
-FoundResource find_resource(const Broker& broker, std::int8_t type, const std::string& name,
-                            bool read) {
-  switch (static_cast<ResourceKind>(type)) {
-    case ResourceKind::topic: {
-      const state::TopicInfo* topic = broker.catalog().topic(std::string_view(name));
-      if (!topic)
-        return refused(KafkaError::unknown_topic_or_partition, "There is no topic '" + name + "'.");
-      return {.message = {}, .topic = topic};
+rt::Task<ConfigView> resolve_configs(Access access, Operation operation) {
+  TopicView topics = co_await resolve_fresh(access, {}, operation);
+  co_return ConfigView{access, operation, std::move(topics)};
+}
+
+FoundResource ConfigView::find(std::int8_t type, const std::string& name) const {
+  const auto kind = static_cast<api::ConfigResource>(type);
+  const KafkaError denied = access.check(operation, guard_of_configs(kind, name));
+  if (denied != KafkaError::none) return refused(denied, kForbiddenText);
+  if (const Error* failure = topics.barrier_failure())
+    return refused(to_kafka(ApiClass::admin, failure->code), failure->message);
+  switch (kind) {
+    case api::ConfigResource::none: break;
+    case api::ConfigResource::topic: {
+      const Lookup found = topics.find(name);
+      if (!found) return refused(found.error, "There is no topic '" + name + "'.");
+      return {.stored = {&found.topic->configs, found.topic->config_version}, .topic = found.topic};
     }
-    case ResourceKind::broker: return find_broker(broker, name, ResourceKind::broker);
-    case ResourceKind::broker_logger:
-      if (read) return find_broker(broker, name, ResourceKind::broker_logger);
+    case api::ConfigResource::broker: return find_broker(access.broker(), name, kind);
+    case api::ConfigResource::broker_logger:
+      if (operation == Operation::describe_configs) return find_broker(access.broker(), name, kind);
       return refused(KafkaError::invalid_request, "There are no loggers to configure.");
-    case ResourceKind::client_metrics:
-    case ResourceKind::group: return find_named(static_cast<ResourceKind>(type), name);
+    case api::ConfigResource::client_metrics:
+    case api::ConfigResource::group: return find_named(access.broker(), kind, name);
   }
   return refused(
       KafkaError::invalid_request,
       "Configs of resource type " + std::to_string(static_cast<int>(type)) + " are not served.");
 }
 
-rt::Task<void> alter_all(Broker& broker, std::vector<Alteration>& alterations, bool validate_only,
-                         MonoTime deadline) {
+rt::Task<void> alter_all(Access access, std::vector<Alteration>& alterations, bool validate_only) {
+  const MonoTime deadline = deadline_of(access.context().api_key, access.context().arrived);
   refuse_repeated(alterations);
   std::vector<Alteration*> pending;
   for (Alteration& item : alterations)
     if (item.good()) pending.push_back(&item);
   for (int tries = 0; tries < kGuardTriesMax && !pending.empty(); ++tries) {
-    const Result<void> barrier = co_await broker.engine().barrier(deadline);
-    if (!barrier) {
-      for (Alteration* item : pending)
-        item->refuse(to_kafka(ApiClass::admin, barrier.error().code), barrier.error().message);
-      co_return;
-    }
-    std::vector<engine::AlterConfig> changes = compute(broker, pending);
+    const ConfigView view = co_await resolve_configs(access, Operation::alter_configs);
+    std::vector<api::AlterConfig> changes = co_await compute(view, pending);
     if (validate_only || changes.empty()) co_return;
-    const auto outcomes = co_await broker.engine().alter_configs(std::move(changes), deadline);
+    const auto outcomes =
+        co_await access.broker().engine().alter_configs(std::move(changes), deadline);
     std::size_t next = 0;
     std::erase_if(pending, [&](Alteration* item) {
-      const engine::Outcome& outcome = outcomes.at(next++);
-      if (outcome.refusal == state::Refusal::guard_mismatch) return false;
+      const api::Outcome& outcome = outcomes.at(next++);
+      if (outcome.refusal == api::Refusal::guard_mismatch) return false;
       if (outcome.failure)
         item->refuse(to_kafka(ApiClass::admin, outcome.failure->code), outcome.failure->message);
-      else if (outcome.refusal != state::Refusal::none)
+      else if (outcome.refusal != api::Refusal::none)
         item->refuse(to_kafka(ApiClass::admin, outcome.refusal), refusal_text(outcome.refusal));
       return true;
     });

@@ -1,4 +1,5 @@
 // What the three config APIs share: which resource is meant, and how a change of it is made.
+// Tests: configs_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -6,56 +7,55 @@
 #include <string>
 #include <vector>
 
-#include "broker/broker.h"
-#include "broker/kafka_error.h"
+#include "broker/access/resolve.h"
+#include "broker/access/stored_configs.h"
+#include "broker/error_map.h"
 #include "rt/task.h"
-#include "state/catalog.h"
 
 namespace weir::broker::handlers {
 
-/// Values of the protocol.
-enum class ResourceKind : std::int8_t {
-  topic = 2,
-  broker = 4,
-  broker_logger = 8,
-  client_metrics = 16,
-  group = 32
-};
-
 /// A kind of resource that exists by its configs alone, and how Kafka words its refusals.
 struct NamedKind {
-  ResourceKind kind;
+  api::ConfigResource kind;
   config::Defs (*defs)();
   config::Source source;
-  /// "Unknown …: key".
+  /// The label completes the message "Unknown <label>: <key>".
   const char* label;
   KafkaError unknown_key;
   KafkaError bad_value;
-
-  state::ResourceType type() const { return static_cast<state::ResourceType>(kind); }
 };
 
 struct FoundResource {
   KafkaError error = KafkaError::none;
   std::string message;
-  ResourceKind kind = ResourceKind::topic;
-  /// Of a topic; valid until the next suspension.
-  const state::TopicInfo* topic = nullptr;
-  /// Of a broker; nothing means: of all brokers.
+  api::ConfigResource kind = api::ConfigResource::topic;
+  /// These are the configs that are set on the resource itself.
+  StoredConfigs stored;
+  /// The topic, if the resource is one, is valid until the next suspension.
+  const api::TopicInfo* topic = nullptr;
+  /// A broker resource without a node stands for the defaults of all brokers.
   std::optional<NodeId> node;
-  /// Of a resource that exists by its configs alone.
+  /// This is set for a resource that exists by its configs alone.
   const NamedKind* named = nullptr;
 };
 
-/// After a barrier. `read` also finds broker loggers.
-FoundResource find_resource(const Broker& broker, std::int8_t type, const std::string& name,
-                            bool read);
+/// The resources as one request may see them after a barrier.
+struct ConfigView {
+  Access access;
+  /// The operation is `describe_configs`, which also finds broker loggers, or `alter_configs`.
+  Operation operation;
+  TopicView topics;
 
-enum class Operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
+  FoundResource find(std::int8_t type, const std::string& name) const;
+};
+
+rt::Task<ConfigView> resolve_configs(Access access, Operation operation);
+
+enum class ConfigOperation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
 struct ConfigChange {
   std::string key;
-  Operation operation = Operation::set;
+  ConfigOperation operation = ConfigOperation::set;
   std::optional<std::string> value;
 };
 
@@ -64,7 +64,7 @@ struct Alteration {
   std::int8_t type = 0;
   std::string name;
   std::vector<ConfigChange> changes;
-  /// AlterConfigs: what is not named is deleted.
+  /// If this is set, as AlterConfigs does, the configs that are not named are deleted.
   bool replace = false;
 
   KafkaError error = KafkaError::none;
@@ -83,7 +83,7 @@ Response answer_of(const RequestContext& context, std::vector<Alteration>& alter
   Response response;
   for (Alteration& item : alterations) {
     auto& out = response.responses.emplace_back();
-    out.error_code = context.tell(item.error);
+    out.error_code = context.code_of(item.error);
     out.error_message.reset();
     if (!item.good()) out.error_message = std::move(item.message);
     out.resource_type = item.type;
@@ -94,7 +94,6 @@ Response answer_of(const RequestContext& context, std::vector<Alteration>& alter
 
 /// Checks all, then changes all good ones in one commit, again and again where somebody else's
 /// change came in between (each change is guarded by the version that it was computed from).
-rt::Task<void> alter_all(Broker& broker, std::vector<Alteration>& alterations, bool validate_only,
-                         MonoTime deadline);
+rt::Task<void> alter_all(Access access, std::vector<Alteration>& alterations, bool validate_only);
 
 }  // namespace weir::broker::handlers

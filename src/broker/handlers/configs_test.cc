@@ -1,10 +1,11 @@
 // DescribeConfigs, AlterConfigs, IncrementalAlterConfigs.
 #include <gtest/gtest.h>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/rig.h"
 #include "wire/alter_configs.h"
+#include "wire/create_topics.h"
 #include "wire/describe_configs.h"
 #include "wire/incremental_alter_configs.h"
 
@@ -18,6 +19,7 @@ using Row = Described::DescribeConfigsResourceResult;
 
 constexpr std::int8_t kTopic = 2;
 constexpr std::int8_t kBroker = 4;
+constexpr std::int8_t kGroup = 32;
 enum Op : std::int8_t { kSet, kDelete, kAppend, kSubtract };
 
 class Configs : public ::testing::Test {
@@ -50,12 +52,45 @@ class Configs : public ::testing::Test {
     return response.responses.at(0).error_code;
   }
   const std::string* set(const char* key) {
-    return state::find_config(rig.engine.state.find("t")->configs, key);
+    return api::find_config(rig.engine.state.find("t")->configs, key);
   }
   std::string message;
 };
 
-TEST_F(Configs, DescribeListsEveryTopicConfigWithItsSource) {
+TEST_F(Configs, others_get_their_turns_while_many_values_are_checked) {
+  constexpr int kValues = 500;
+  wire::AlterConfigsRequest altering{.validate_only = true};
+  wire::CreateTopicsRequest creating{.timeout_ms = 1'000};
+  creating.topics.push_back({.name = "new", .num_partitions = 1, .replication_factor = 1});
+  for (int i = 0; i < kValues; ++i) {
+    const std::string name = "t" + std::to_string(i);
+    rig.engine.state.add_topic(name, 1);
+    altering.resources.push_back({.resource_type = kTopic, .resource_name = name});
+    altering.resources.back().configs.push_back({.name = "cleanup.policy", .value = "compact"});
+    creating.topics[0].configs.push_back({.name = "cleanup.policy", .value = "compact"});
+  }
+  const auto turns_of = [&](const auto& request) {
+    client.send(request, 2);
+    int turns = 0;
+    rig.run_while([&] { return ++turns > 0; }, 1s);
+    return turns;
+  };
+  EXPECT_GE(turns_of(altering), kValues);
+  EXPECT_EQ(client.receive<wire::AlterConfigsResponse>(2).responses.back().error_code, 0);
+  EXPECT_GE(turns_of(creating), kValues);
+  EXPECT_EQ(client.receive<wire::CreateTopicsResponse>(2).topics.at(0).error_code, 0);
+}
+
+TEST_F(Configs, a_message_that_quotes_the_longest_name_is_cut_between_characters) {
+  for (std::string name : {"", "x"}) {
+    while (name.size() < 32'766) name += "ä";
+    EXPECT_EQ(alter(kTopic, "t", name, kSet, "1"), code(KafkaError::invalid_config));
+    EXPECT_TRUE(message.starts_with("Unknown topic config name"));
+    EXPECT_TRUE(message.ends_with("ä..."));
+  }
+}
+
+TEST_F(Configs, describe_lists_every_topic_config_with_its_source) {
   auto result = describe(kTopic, "t");
   EXPECT_EQ(result.error_code, 0);
   EXPECT_EQ(result.configs.size(), 38u);
@@ -78,7 +113,7 @@ TEST_F(Configs, DescribeListsEveryTopicConfigWithItsSource) {
   EXPECT_TRUE(plain.synonyms.empty());
 }
 
-TEST_F(Configs, DescribeListsEveryBrokerConfig) {
+TEST_F(Configs, describe_lists_every_broker_config) {
   auto result = describe(kBroker, "1");
   EXPECT_EQ(result.configs.size(), 350u);
   Row fixed = row(kBroker, "1", "num.partitions");
@@ -95,7 +130,7 @@ TEST_F(Configs, DescribeListsEveryBrokerConfig) {
   EXPECT_EQ(describe(77, "x").error_code, code(KafkaError::invalid_request));
 }
 
-TEST_F(Configs, SetAndDelete) {
+TEST_F(Configs, set_and_delete) {
   EXPECT_EQ(alter(kTopic, "t", "retention.ms", kSet, "60000"), 0);
   EXPECT_EQ(*set("retention.ms"), "60000");
   EXPECT_EQ(row(kTopic, "t", "retention.ms").value, "60000");
@@ -104,7 +139,7 @@ TEST_F(Configs, SetAndDelete) {
   EXPECT_EQ(*set("max.message.bytes"), "777") << "others stay";
 }
 
-TEST_F(Configs, AppendAndSubtractOnLists) {
+TEST_F(Configs, append_and_subtract_on_lists) {
   EXPECT_EQ(alter(kTopic, "t", "cleanup.policy", kAppend, "compact"), 0);
   EXPECT_EQ(*set("cleanup.policy"), "delete,compact") << "appended to the default";
   EXPECT_EQ(alter(kTopic, "t", "cleanup.policy", kAppend, "compact"), 0);
@@ -114,7 +149,7 @@ TEST_F(Configs, AppendAndSubtractOnLists) {
   EXPECT_EQ(alter(kTopic, "t", "retention.ms", kAppend, "1"), code(KafkaError::invalid_config));
 }
 
-TEST_F(Configs, ErrorsNameTheKey) {
+TEST_F(Configs, errors_name_the_key) {
   EXPECT_EQ(alter(kTopic, "t", "retention.ms", kSet, "-5"), code(KafkaError::invalid_config));
   EXPECT_NE(message.find("retention.ms"), std::string::npos);
   EXPECT_EQ(alter(kTopic, "t", "no.such", kSet, "1"), code(KafkaError::invalid_config));
@@ -130,7 +165,7 @@ TEST_F(Configs, ErrorsNameTheKey) {
             code(KafkaError::invalid_request));
 }
 
-TEST_F(Configs, BrokerConfigsAreTheDefaultsOfTopics) {
+TEST_F(Configs, broker_configs_are_the_defaults_of_topics) {
   EXPECT_EQ(alter(kBroker, "", "log.retention.ms", kSet, "1000"), 0);
   Row changed = row(kTopic, "t", "retention.ms");
   EXPECT_EQ(changed.value, "1000");
@@ -141,13 +176,13 @@ TEST_F(Configs, BrokerConfigsAreTheDefaultsOfTopics) {
   EXPECT_EQ(describe(kBroker, "").configs.size(), 1u);
 }
 
-TEST_F(Configs, ValidateOnlyChangesNothing) {
+TEST_F(Configs, validate_only_changes_nothing) {
   EXPECT_EQ(alter(kTopic, "t", "retention.ms", kSet, "60000", true), 0);
   EXPECT_EQ(set("retention.ms"), nullptr);
   EXPECT_EQ(alter(kTopic, "t", "retention.ms", kSet, "x", true), code(KafkaError::invalid_config));
 }
 
-TEST_F(Configs, AChangeInBetweenIsNotLost) {
+TEST_F(Configs, a_change_in_between_is_not_lost) {
   int raced = 0;
   rig.engine.before_alter = [&] {
     if (raced++ > 0) return;
@@ -160,12 +195,12 @@ TEST_F(Configs, AChangeInBetweenIsNotLost) {
   EXPECT_EQ(*set("cleanup.policy"), "compact,delete") << "computed again from the newer value";
 }
 
-TEST_F(Configs, EndlessRacesEndRetriably) {
+TEST_F(Configs, endless_races_end_retriably) {
   rig.engine.before_alter = [&] { ++rig.engine.state.find("t")->config_version; };
   EXPECT_EQ(alter(kTopic, "t", "retention.ms", kSet, "1"), code(KafkaError::request_timed_out));
 }
 
-TEST_F(Configs, AlterConfigsReplacesAll) {
+TEST_F(Configs, alter_configs_replaces_all) {
   wire::AlterConfigsRequest request;
   request.resources.push_back({.resource_type = kTopic, .resource_name = "t"});
   request.resources[0].configs.push_back({.name = "retention.ms", .value = "5"});
@@ -174,7 +209,7 @@ TEST_F(Configs, AlterConfigsReplacesAll) {
   EXPECT_EQ(set("max.message.bytes"), nullptr);
 }
 
-TEST_F(Configs, RepeatedKeysAndResourcesAreInvalid) {
+TEST_F(Configs, repeated_keys_and_resources_are_invalid) {
   wire::IncrementalAlterConfigsRequest request;
   request.resources.push_back({.resource_type = kTopic, .resource_name = "t"});
   request.resources[0].configs = {{.name = "retention.ms", .value = "1"},
@@ -190,6 +225,65 @@ TEST_F(Configs, RepeatedKeysAndResourcesAreInvalid) {
   request.resources[0].configs[0].config_operation = 9;
   response = client.call<wire::IncrementalAlterConfigsResponse>(request, 1);
   EXPECT_EQ(response.responses[0].error_code, code(KafkaError::invalid_request));
+}
+
+TEST_F(Configs, values_are_stored_and_described_in_their_normal_form) {
+  const std::array<const char*, 3> cases[] = {
+      {"cleanup.policy", "compact, delete", "compact,delete"},
+      {"retention.ms", " 3600000", "3600000"},
+      {"preallocate", "FALSE", "false"},
+      {"max.message.bytes", "0100000", "100000"},
+      {"compression.type", " gzip ", "gzip"},
+      {"min.cleanable.dirty.ratio", ".50", "0.5"},
+      {"min.cleanable.dirty.ratio", "1", "1.0"},
+      {"min.cleanable.dirty.ratio", "0.0001", "1.0E-4"}};
+  for (const auto& [key, typed, normal] : cases) {
+    ASSERT_EQ(alter(kTopic, "t", key, kSet, typed), 0) << message;
+    EXPECT_EQ(*set(key), normal);
+    EXPECT_EQ(row(kTopic, "t", key).value, normal);
+  }
+}
+
+TEST_F(Configs, a_retention_of_zero_for_all_topics_is_refused_and_a_stored_one_can_be_deleted) {
+  EXPECT_EQ(alter(kBroker, "", "log.retention.ms", kSet, "0"), code(KafkaError::invalid_request));
+  rig.engine.state.change_broker_config(NodeId(-1), "log.retention.ms", "0");
+  EXPECT_EQ(row(kTopic, "t", "retention.ms").value, "604800000") << "what is in force";
+  EXPECT_EQ(row(kBroker, "", "log.retention.ms").value, "0") << "tools delete only what they see";
+  EXPECT_EQ(alter(kBroker, "", "log.retention.ms", kDelete, std::nullopt), 0);
+}
+
+TEST_F(Configs, no_change_locks_every_address_out) {
+  const std::string limit = "max.connections.per.ip";
+  EXPECT_EQ(alter(kBroker, "", limit, kSet, "0"), code(KafkaError::invalid_request));
+  EXPECT_EQ(alter(kBroker, "", limit + ".overrides", kSet, "client:5"), 0);
+  EXPECT_EQ(alter(kBroker, "", limit, kSet, "0"), 0);
+  EXPECT_EQ(alter(kBroker, "", limit + ".overrides", kDelete, std::nullopt),
+            code(KafkaError::invalid_request));
+  EXPECT_EQ(alter(kBroker, "1", limit + ".overrides", kSet, ""), code(KafkaError::invalid_request));
+}
+
+TEST_F(Configs, a_contradiction_is_refused_but_a_stored_one_hinders_nothing_else) {
+  EXPECT_EQ(alter(kBroker, "", "group.consumer.assignment.interval.ms", kSet, "15001"),
+            code(KafkaError::invalid_request));
+  EXPECT_EQ(alter(kTopic, "t", "max.compaction.lag.ms", kSet, "9"), 0);
+  EXPECT_EQ(alter(kTopic, "t", "min.compaction.lag.ms", kSet, "10"),
+            code(KafkaError::invalid_config));
+  EXPECT_EQ(message, "min.compaction.lag.ms=10 must not be above max.compaction.lag.ms=9.");
+  testing::FakeCatalog::change(rig.engine.state.find("t")->configs, "min.compaction.lag.ms", "10");
+  EXPECT_EQ(alter(kTopic, "t", "retention.ms", kSet, "5"), 0);
+  EXPECT_EQ(alter(kTopic, "t", "max.compaction.lag.ms", kDelete, std::nullopt), 0);
+}
+
+TEST_F(Configs, a_group_without_configs_of_its_own_shows_those_in_force) {
+  rig.given["group.consumer.session.timeout.ms"] = "50000";
+  EXPECT_EQ(describe(kGroup, "g").configs.size(), 21u);
+  const Row session = row(kGroup, "g", "consumer.session.timeout.ms");
+  EXPECT_EQ(session.value, "50000");
+  EXPECT_EQ(session.config_source, 4);
+  ASSERT_EQ(session.synonyms.size(), 2u);
+  EXPECT_EQ(session.synonyms[0].name, "group.consumer.session.timeout.ms");
+  EXPECT_EQ(alter(kGroup, "g", "streams.num.warmup.replicas", kSet, "3"), 0);
+  EXPECT_EQ(describe(kGroup, "g").configs.size(), 22u);
 }
 
 }  // namespace

@@ -60,7 +60,7 @@ class ConsumerGroupApis : public GroupApis {
   }
 };
 
-TEST_F(ConsumerGroupApis, JoinHeartbeatAndLeave) {
+TEST_F(ConsumerGroupApis, join_heartbeat_and_leave) {
   Answer joined = call(joining("m"));
   EXPECT_EQ(joined.error_code, 0);
   EXPECT_EQ(joined.member_id, "m");
@@ -81,7 +81,7 @@ TEST_F(ConsumerGroupApis, JoinHeartbeatAndLeave) {
   EXPECT_EQ(error(beating("m", 1)), code(K::unknown_member_id));
 }
 
-TEST_F(ConsumerGroupApis, Version0LeavesTheMemberIdToTheBroker) {
+TEST_F(ConsumerGroupApis, version_0_leaves_the_member_id_to_the_broker) {
   Answer joined = call(joining(""), 0);
   EXPECT_EQ(joined.error_code, 0);
   ASSERT_TRUE(joined.member_id.has_value());
@@ -90,7 +90,7 @@ TEST_F(ConsumerGroupApis, Version0LeavesTheMemberIdToTheBroker) {
   EXPECT_EQ(error(joining(""), 1), code(K::invalid_request));
 }
 
-TEST_F(ConsumerGroupApis, WhatARequestMayNotSayIsNamed) {
+TEST_F(ConsumerGroupApis, what_a_request_may_not_say_is_named) {
   Beat request = joining("m");
   request.group_id = "";
   EXPECT_EQ(error(request), code(K::invalid_request));
@@ -122,7 +122,7 @@ TEST_F(ConsumerGroupApis, WhatARequestMayNotSayIsNamed) {
   EXPECT_EQ(describe("g").assignor_name, "range");
 }
 
-TEST_F(ConsumerGroupApis, RefusalsOfTheGroupHaveKafkasCodes) {
+TEST_F(ConsumerGroupApis, refusals_of_the_group_have_kafkas_codes) {
   EXPECT_EQ(error(beating("m", 3)), code(K::group_id_not_found));
   EXPECT_EQ(error(beating("m", -1)), code(K::group_id_not_found));
   ASSERT_EQ(error(joining("m")), 0);
@@ -145,7 +145,7 @@ TEST_F(ConsumerGroupApis, RefusalsOfTheGroupHaveKafkasCodes) {
   EXPECT_EQ(error(old), code(K::fenced_instance_id));
 }
 
-TEST_F(ConsumerGroupApis, ExpressionsAreCheckedAndFollowed) {
+TEST_F(ConsumerGroupApis, expressions_are_checked_and_followed) {
   Beat request = joining("m");
   request.subscribed_topic_names = std::nullopt;
   request.subscribed_topic_regex = "[";
@@ -155,7 +155,7 @@ TEST_F(ConsumerGroupApis, ExpressionsAreCheckedAndFollowed) {
   EXPECT_EQ(describe("g").members.at(0).subscribed_topic_regex, "t|other");
 }
 
-TEST_F(ConsumerGroupApis, DescribeShowsMembersWithWhatTheyHaveAndShallHave) {
+TEST_F(ConsumerGroupApis, describe_shows_members_with_what_they_have_and_shall_have) {
   Beat request = joining("m");
   request.rack_id = "zone-a";
   ASSERT_EQ(error(request), 0);
@@ -174,6 +174,7 @@ TEST_F(ConsumerGroupApis, DescribeShowsMembersWithWhatTheyHaveAndShallHave) {
     EXPECT_EQ(member.member_epoch, 1);
     EXPECT_EQ(member.client_id, "test");
     EXPECT_EQ(member.subscribed_topic_names, std::vector<std::string>{"t"});
+    EXPECT_EQ(member.subscribed_topic_regex, "") << "Kafka sends an empty text, not null";
     ASSERT_EQ(member.assignment.topic_partitions.size(), 1u);
     EXPECT_EQ(member.assignment.topic_partitions[0].topic_name, "t");
     EXPECT_EQ(member.assignment.topic_partitions[0].partitions.size(), 2u);
@@ -186,7 +187,7 @@ TEST_F(ConsumerGroupApis, DescribeShowsMembersWithWhatTheyHaveAndShallHave) {
   EXPECT_EQ(describe("g").group_state, "Empty");
 }
 
-TEST_F(ConsumerGroupApis, CommitsAreCheckedAgainstTheMemberEpoch) {
+TEST_F(ConsumerGroupApis, commits_are_checked_against_the_member_epoch) {
   ASSERT_EQ(error(joining("m")), 0);
   EXPECT_EQ(commit(commit_request(5, "m", 1)), 0);
   EXPECT_EQ(commit(commit_request(6, "m", 0)), code(K::stale_member_epoch));
@@ -210,7 +211,7 @@ TEST_F(ConsumerGroupApis, CommitsAreCheckedAgainstTheMemberEpoch) {
   EXPECT_EQ(commit(commit_request(9, "", -1)), 0) << "nobody works in it";
 }
 
-TEST_F(ConsumerGroupApis, AGroupsOwnConfigsWinWithinTheBrokersBounds) {
+TEST_F(ConsumerGroupApis, a_groups_own_configs_win_within_the_brokers_bounds) {
   EXPECT_EQ(set_group_config("consumer.heartbeat.interval.ms", "7000"), 0);
   EXPECT_EQ(call(joining("m")).heartbeat_interval_ms, 7'000);
   EXPECT_EQ(set_group_config("consumer.heartbeat.interval.ms", "70000"), code(K::invalid_config));
@@ -236,7 +237,7 @@ TEST_F(ConsumerGroupApis, AGroupsOwnConfigsWinWithinTheBrokersBounds) {
   EXPECT_TRUE(found);
 }
 
-TEST_F(ConsumerGroupApis, ClassicApisKnowTheGroup) {
+TEST_F(ConsumerGroupApis, classic_apis_know_the_group) {
   ASSERT_EQ(error(joining("m")), 0);
   wire::ListGroupsRequest list;
   auto listed = client_->call<wire::ListGroupsResponse>(list, 5).groups;

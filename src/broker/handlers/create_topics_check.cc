@@ -4,6 +4,8 @@
 #include <map>
 #include <set>
 
+#include "broker/config/combinations.h"
+#include "broker/handlers/repeated.h"
 #include "broker/topic_names.h"
 
 namespace weir::broker::handlers {
@@ -11,7 +13,9 @@ namespace {
 
 using Asked = wire::CreateTopicsRequest::CreatableTopic;
 
-void check_name(CheckedTopic& out) {
+void check_name(const Access& access, CheckedTopic& out) {
+  const KafkaError denied = access.check_topic(kRightToCreate, out.topic.name);
+  if (denied != KafkaError::none) return out.refuse(denied, kForbiddenText);
   std::string problem = topic_name_problem(out.topic.name);
   if (!problem.empty())
     return out.refuse(KafkaError::invalid_topic_exception, "Topic name is invalid: " + problem);
@@ -61,27 +65,33 @@ void check_counts(const config::Sources& sources, const Asked& asked, CheckedTop
                                            sources, "default.replication.factor"));
 }
 
-void check_configs(const Asked& asked, CheckedTopic& out) {
+/// Others run between two values, for a request may hold many megabytes of them.
+rt::Task<void> check_configs(const Broker& broker, const Asked& asked, CheckedTopic& out) {
   std::map<std::string, std::string> configs;
   for (const auto& item : asked.configs) {
+    co_await rt::yield(broker.loop());
     const config::ConfigDef* def = config::find_def(config::topic_defs(), item.name);
     if (!def)
-      return out.refuse(KafkaError::invalid_config, "Unknown topic config name: " + item.name);
+      co_return out.refuse(KafkaError::invalid_config, "Unknown topic config name: " + item.name);
     // Kafka refuses a null by name, too: it is no value.
     if (!item.value)
-      return out.refuse(KafkaError::invalid_config,
-                        "Null value not supported for topic configs: " + item.name);
+      co_return out.refuse(KafkaError::invalid_config,
+                           "Null value not supported for topic configs: " + item.name);
     std::string problem = config::value_problem(*def, *item.value);
-    if (!problem.empty()) return out.refuse(KafkaError::invalid_config, std::move(problem));
-    configs[item.name] = *item.value;
+    if (!problem.empty()) co_return out.refuse(KafkaError::invalid_config, std::move(problem));
+    configs[item.name] = config::normal_form(*def, *item.value);
   }
+  std::string problem = config::topic_edits_problem(broker.config_sources(), {},
+                                                    config::Edits(configs.begin(), configs.end()));
+  if (!problem.empty()) co_return out.refuse(KafkaError::invalid_config, std::move(problem));
   out.topic.configs.assign(configs.begin(), configs.end());
 }
 
 }  // namespace
 
-std::vector<CheckedTopic> check_topics(const config::Sources& sources,
-                                       const wire::CreateTopicsRequest& request) {
+rt::Task<std::vector<CheckedTopic>> check_topics(const Access& access,
+                                                 const wire::CreateTopicsRequest& request) {
+  const Broker& broker = access.broker();
   std::map<std::string_view, int> times;
   std::map<std::string, std::string_view> forms;
   for (const Asked& asked : request.topics) ++times[asked.name];
@@ -94,9 +104,10 @@ std::vector<CheckedTopic> check_topics(const config::Sources& sources,
       topic.refuse(KafkaError::invalid_request, "The topic is named more than once.");
       continue;
     }
-    check_name(topic);
-    if (topic.good()) check_counts(sources, asked, topic);
-    if (topic.good()) check_configs(asked, topic);
+    check_name(access, topic);
+    topic.name_good = topic.good();
+    if (topic.good()) check_counts(broker.config_sources(), asked, topic);
+    if (topic.good()) co_await check_configs(broker, asked, topic);
     if (!topic.good()) continue;
     const auto [first, fresh] = forms.emplace(collision_form(asked.name), asked.name);
     if (!fresh)
@@ -104,15 +115,18 @@ std::vector<CheckedTopic> check_topics(const config::Sources& sources,
                    "Topic '" + asked.name + "' collides with '" + std::string(first->second) +
                        "': they differ in '.' and '_' alone.");
   }
-  return out;
+  merge_repeated(out, [](const CheckedTopic& topic) { return topic.topic.name; });
+  co_return out;
 }
 
-void check_against_state(const state::Catalog& catalog, CheckedTopic& topic) {
-  if (!topic.good()) return;
+void check_against_state(const TopicView& existing, CheckedTopic& topic) {
   const std::string& name = topic.topic.name;
-  if (catalog.topic(std::string_view(name)))
+  const Lookup found = existing.find(name);
+  if (found)
     return topic.refuse(KafkaError::topic_already_exists, "Topic '" + name + "' already exists.");
-  const std::string other = colliding_topic(catalog, name);
+  if (found.finding != Finding::unknown) return topic.refuse(found.error, found.message);
+  if (!topic.good()) return;
+  const std::string other = existing.colliding_with(name);
   if (!other.empty())
     topic.refuse(KafkaError::invalid_topic_exception,
                  "Topic '" + name + "' collides with '" + other + "'.");

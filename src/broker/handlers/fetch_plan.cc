@@ -1,7 +1,7 @@
 #include "broker/handlers/fetch_plan.h"
 
-#include "broker/deadlines.h"
-#include "broker/topic_lookup.h"
+#include "broker/access/resolve.h"
+#include "broker/error_map.h"
 
 namespace weir::broker::handlers {
 namespace {
@@ -9,22 +9,27 @@ namespace {
 /// A barrier of a fetch may take longer than its max_wait, which is often below a round trip.
 constexpr Duration kFetchBarrierMax = 10s;
 
-ResolvedAsk resolve_one(const Broker& broker, const Placement& placement, const FetchAsk& ask,
+ResolvedAsk resolve_one(const TopicView& topics, const Placement& placement, const FetchAsk& ask,
                         bool by_id) {
-  ResolvedAsk out{.ask = ask};
-  const state::TopicInfo* topic = by_id ? broker.catalog().topic(ask.key.id)
-                                        : broker.catalog().topic(std::string_view(ask.key.name));
-  if (!topic) {
-    out.error = by_id ? KafkaError::unknown_topic_id : KafkaError::unknown_topic_or_partition;
-    return out;
+  const Lookup found =
+      topics.find(by_id ? TopicKey(ask.key.id) : TopicKey(ask.key.name), ask.key.partition);
+  return {ask, found.at,
+          found ? placement.check_epoch(found.at, ask.current_leader_epoch) : found.error};
+}
+
+/// A newer state may know the partition, or the leader epoch that the client names.
+bool is_doubtful(const ResolvedAsk& item) {
+  return item.error != KafkaError::none && item.error != KafkaError::topic_authorization_failed;
+}
+
+Names names_in(const std::vector<FetchAsk>& asks) {
+  Names names;
+  for (const FetchAsk& ask : asks) {
+    if (names.empty() || names.back().id != ask.key.id || names.back().name != ask.key.name)
+      names.push_back({.name = ask.key.name, .id = ask.key.id});
+    names.back().partitions.push_back(ask.key.partition);
   }
-  if (!has_partition(*topic, ask.key.partition)) {
-    out.error = KafkaError::unknown_topic_or_partition;
-    return out;
-  }
-  out.at = {topic->id, PartitionIndex(ask.key.partition)};
-  out.error = placement.check_epoch(out.at, ask.current_leader_epoch);
-  return out;
+  return names;
 }
 
 }  // namespace
@@ -48,28 +53,29 @@ FetchSessionRequest session_request(const wire::FetchRequest& request, std::int1
   return out;
 }
 
-rt::Task<std::vector<ResolvedAsk>> resolve(Broker& broker, const RequestContext& context,
-                                           const std::vector<FetchAsk>& asks,
-                                           const std::optional<std::string>& zone) {
+rt::Task<std::vector<ResolvedAsk>> resolve_asks(Broker& broker, const RequestContext& context,
+                                                const std::vector<FetchAsk>& asks,
+                                                const std::optional<std::string>& zone) {
   const bool by_id = context.version >= 13;
   std::vector<ResolvedAsk> out;
+  TopicView topics(Access(broker, context, broker.loop().now() + kFetchBarrierMax),
+                   Operation::read);
   bool doubtful = false;
   {
     const Placement placement(broker.engine(), context.connection.listener, zone);
     for (const FetchAsk& ask : asks) {
-      out.push_back(resolve_one(broker, placement, ask, by_id));
-      doubtful |= out.back().error != KafkaError::none;
+      out.push_back(resolve_one(topics, placement, ask, by_id));
+      doubtful |= is_doubtful(out.back());
     }
   }
   if (!doubtful) co_return out;
-  FreshLook fresh(broker, broker.loop().now() + kFetchBarrierMax);
-  const Result<void> barrier = co_await fresh.ensure();
+  co_await topics.refresh(names_in(asks));
   const Placement placement(broker.engine(), context.connection.listener, zone);
   for (ResolvedAsk& item : out) {
-    if (item.error == KafkaError::none) continue;
-    item = resolve_one(broker, placement, item.ask, by_id);
-    if (item.error != KafkaError::none && !barrier)
-      item.error = to_kafka(ApiClass::fetch, barrier.error().code);
+    if (!is_doubtful(item)) continue;
+    item = resolve_one(topics, placement, item.ask, by_id);
+    if (is_doubtful(item) && topics.barrier_failure())
+      item.error = to_kafka(ApiClass::fetch, topics.barrier_failure()->code);
   }
   co_return out;
 }

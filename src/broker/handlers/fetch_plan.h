@@ -1,5 +1,5 @@
 // From a fetch request to partitions that can be read: sessions in, names and ids resolved, epochs
-// judged.
+// checked. Tests: fetch_test.cc.
 #pragma once
 
 #include <optional>
@@ -16,15 +16,15 @@ namespace weir::broker::handlers {
 
 struct ResolvedAsk {
   FetchAsk ask;
-  state::PartitionRef at;
+  api::PartitionRef at;
   KafkaError error = KafkaError::none;
 };
 
 FetchSessionRequest session_request(const wire::FetchRequest& request, std::int16_t version);
 
-/// In the order of `asks`. Runs at most one barrier, and only where something would be refused.
-rt::Task<std::vector<ResolvedAsk>> resolve(Broker& broker, const RequestContext& context,
-                                           const std::vector<FetchAsk>& asks,
-                                           const std::optional<std::string>& zone);
+/// Keeps the order of `asks`. Runs at most one barrier, and only if something would be refused.
+rt::Task<std::vector<ResolvedAsk>> resolve_asks(Broker& broker, const RequestContext& context,
+                                                const std::vector<FetchAsk>& asks,
+                                                const std::optional<std::string>& zone);
 
 }  // namespace weir::broker::handlers

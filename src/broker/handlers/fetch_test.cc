@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/batches.h"
 #include "broker/testing/rig.h"
 #include "wire/fetch.h"
@@ -55,7 +55,7 @@ class Fetch : public ::testing::Test {
   static std::size_t bytes(const Row& row) { return row.records ? row.records->size() : 0; }
 };
 
-TEST_F(Fetch, ReturnsRecordsWithFinalOffsetsInEveryVersion) {
+TEST_F(Fetch, returns_records_with_final_offsets_in_every_version) {
   append(0, 3);
   for (std::int16_t v = Request::kVersionMin; v <= Request::kVersionMax; ++v) {
     Request request = ask({{0, 1}});
@@ -73,14 +73,14 @@ TEST_F(Fetch, ReturnsRecordsWithFinalOffsetsInEveryVersion) {
   }
 }
 
-TEST_F(Fetch, MaxWaitZeroAnswersAtOnceWithAllPartitions) {
+TEST_F(Fetch, max_wait_zero_answers_at_once_with_all_partitions) {
   const MonoTime start = rig.world.now();
   Response response = client.call<Response>(ask({{0, 0}, {1, 0}, {2, 0}}), 11);
   EXPECT_EQ(rows(response).size(), 3u);
   EXPECT_LT(rig.world.now() - start, 100ms);
 }
 
-TEST_F(Fetch, NewDataWakesAParkedFetchAtOnce) {
+TEST_F(Fetch, new_data_wakes_a_parked_fetch_at_once) {
   client.send(ask({{0, 0}}, 30'000), 11);
   rig.world.run_for(1s);
   EXPECT_EQ(rig.engine.parked, 1u);
@@ -90,7 +90,7 @@ TEST_F(Fetch, NewDataWakesAParkedFetchAtOnce) {
   EXPECT_LT(rig.world.now() - start, 100ms);
 }
 
-TEST_F(Fetch, WaitsForMinBytesOrMaxWait) {
+TEST_F(Fetch, waits_for_min_bytes_or_max_wait) {
   append(0);
   Request request = ask({{0, 0}}, 2000);
   request.min_bytes = 100'000;
@@ -100,7 +100,7 @@ TEST_F(Fetch, WaitsForMinBytesOrMaxWait) {
   EXPECT_LT(rig.world.now() - start, 3s);
 }
 
-TEST_F(Fetch, AParkedFetchEndsWhenItsConnectionDoes) {
+TEST_F(Fetch, a_parked_fetch_ends_when_its_connection_does) {
   client.send(ask({{0, 0}}, 300'000), 11);
   rig.world.run_for(1s);
   EXPECT_EQ(rig.engine.parked, 1u);
@@ -109,7 +109,7 @@ TEST_F(Fetch, AParkedFetchEndsWhenItsConnectionDoes) {
   EXPECT_EQ(rig.engine.parked, 0u);
 }
 
-TEST_F(Fetch, ADrainAnswersParkedFetches) {
+TEST_F(Fetch, a_drain_answers_parked_fetches) {
   client.send(ask({{0, 0}}, 300'000), 11);
   rig.world.run_for(1s);
   const MonoTime start = rig.world.now();
@@ -118,7 +118,7 @@ TEST_F(Fetch, ADrainAnswersParkedFetches) {
   EXPECT_TRUE(client.next_frame(1s)) << "an empty answer, then the end";
 }
 
-TEST_F(Fetch, OffsetsOutOfRangeAndUnknownPartitionsAreErrorsOfTheirPartition) {
+TEST_F(Fetch, offsets_out_of_range_and_unknown_partitions_are_errors_of_their_partition) {
   append(0);
   Response response = client.call<Response>(ask({{0, 0}, {1, 5}, {9, 0}}, 10'000), 11);
   const auto all = rows(response);
@@ -130,7 +130,7 @@ TEST_F(Fetch, OffsetsOutOfRangeAndUnknownPartitionsAreErrorsOfTheirPartition) {
   EXPECT_GE(rig.engine.barriers, 1);
 }
 
-TEST_F(Fetch, UnknownIdsAreUnknownTopicIds) {
+TEST_F(Fetch, unknown_ids_are_unknown_topic_ids) {
   Request request = by_id(ask({{0, 0}}));
   request.topics[0].topic_id.bytes[5] = 77;
   EXPECT_EQ(rows(client.call<Response>(request, 13))[0].error_code,
@@ -140,7 +140,7 @@ TEST_F(Fetch, UnknownIdsAreUnknownTopicIds) {
             code(KafkaError::unknown_topic_id));
 }
 
-TEST_F(Fetch, ARecreatedTopicNeverShowsOldDataUnderItsOldId) {
+TEST_F(Fetch, a_recreated_topic_never_shows_old_data_under_its_old_id) {
   append(0);
   rig.engine.state.remove_topic(topic);
   const TopicId again = rig.engine.state.add_topic("t", 1);
@@ -152,7 +152,7 @@ TEST_F(Fetch, ARecreatedTopicNeverShowsOldDataUnderItsOldId) {
   EXPECT_EQ(bytes(row), 0u);
 }
 
-TEST_F(Fetch, LeaderEpochs) {
+TEST_F(Fetch, leader_epochs) {
   append(0);
   const std::int32_t now = rig.engine.state.placement_epoch().value;
   const auto with = [&](std::int32_t epoch) {
@@ -166,7 +166,7 @@ TEST_F(Fetch, LeaderEpochs) {
   EXPECT_EQ(with(now + 1), code(KafkaError::unknown_leader_epoch));
 }
 
-TEST_F(Fetch, AnOlderEpochWhereAnotherBrokerLeadsIsFencedWithTheNewLeader) {
+TEST_F(Fetch, an_older_epoch_where_another_broker_leads_is_fenced_with_the_new_leader) {
   const std::int32_t before = rig.engine.state.placement_epoch().value;
   rig.engine.state.add_broker(2, "far");
   Request request = by_id(ask({{0, 0}}));
@@ -184,7 +184,7 @@ TEST_F(Fetch, AnOlderEpochWhereAnotherBrokerLeadsIsFencedWithTheNewLeader) {
   EXPECT_EQ(rows(client.call<Response>(request, 16))[0].error_code, 0);
 }
 
-TEST_F(Fetch, SessionsAnswerOnlyWhatChanged) {
+TEST_F(Fetch, sessions_answer_only_what_changed) {
   append(0);
   Request request = ask({{0, 0}, {1, 0}, {2, 0}});
   request.session_epoch = 0;
@@ -217,7 +217,7 @@ TEST_F(Fetch, SessionsAnswerOnlyWhatChanged) {
   EXPECT_TRUE(rows(client.call<Response>(forget, 11)).empty());
 }
 
-TEST_F(Fetch, SessionErrorsAreTopLevel) {
+TEST_F(Fetch, session_errors_are_top_level) {
   Request request;
   request.session_id = 12345;
   request.session_epoch = 1;
@@ -232,7 +232,7 @@ TEST_F(Fetch, SessionErrorsAreTopLevel) {
             code(KafkaError::invalid_fetch_session_epoch));
 }
 
-TEST_F(Fetch, PartitionOrderRotatesSoThatNoneStarves) {
+TEST_F(Fetch, partition_order_rotates_so_that_none_starves) {
   for (int p = 0; p < 3; ++p) append(p, 1, 5000);
   Request request = ask({{0, 0}, {1, 0}, {2, 0}});
   request.session_epoch = 0;
@@ -252,7 +252,7 @@ TEST_F(Fetch, PartitionOrderRotatesSoThatNoneStarves) {
   EXPECT_EQ(served.size(), 3u);
 }
 
-TEST_F(Fetch, ReadCommittedListsAbortedTransactionsAndOthersSendNull) {
+TEST_F(Fetch, read_committed_lists_aborted_transactions_and_others_send_null) {
   append(0);
   Request request = ask({{0, 0}});
   EXPECT_FALSE(rows(client.call<Response>(request, 11))[0].aborted_transactions.has_value());
@@ -260,13 +260,13 @@ TEST_F(Fetch, ReadCommittedListsAbortedTransactionsAndOthersSendNull) {
   EXPECT_TRUE(rows(client.call<Response>(request, 11))[0].aborted_transactions.has_value());
 }
 
-TEST_F(Fetch, AStoreFailureIsRetriable) {
+TEST_F(Fetch, a_store_failure_is_retriable) {
   rig.engine.failure = ErrorCode::unavailable;
   EXPECT_EQ(rows(client.call<Response>(ask({{0, 0}}), 11))[0].error_code,
             code(KafkaError::kafka_storage_error));
 }
 
-TEST_F(Fetch, AnswersHoldTheOutPoolUntilTheyAreWritten) {
+TEST_F(Fetch, answers_hold_the_out_pool_until_they_are_written) {
   append(0, 1, 10'000);
   client.call<Response>(ask({{0, 0}}), 11);
   rig.world.run_for(1s);
@@ -279,10 +279,46 @@ TEST_F(Fetch, AnswersHoldTheOutPoolUntilTheyAreWritten) {
   rig.memory.out.pool().release(rig.memory.out.pool().bytes_max());
 }
 
-TEST_F(Fetch, ManyParkedFetchesOfOneConnectionAnswerInOrder) {
+TEST_F(Fetch, many_parked_fetches_of_one_connection_answer_in_order) {
   for (int i = 0; i < 3; ++i) client.send(ask({{i, 0}}, 1000), 11);
   append(2);
   for (int i = 0; i < 3; ++i) EXPECT_EQ(rows(client.receive<Response>(11))[0].partition_index, i);
+}
+
+TEST_F(Fetch, an_answer_that_cannot_be_sent_gives_way_when_others_lack_memory) {
+  append(0, 1, 10'000);
+  RawClient hoarder = rig.connect("hoarder");
+  hoarder.send(ask({{1, 0}}, 300'000), 11);
+  hoarder.send(ask({{0, 0}}), 11);
+  EXPECT_FALSE(hoarder.closes(30s)) << "nobody lacks anything yet";
+  MemoryPool& out = rig.memory.out.pool();
+  const std::size_t rest = out.bytes_max() - out.used();
+  ASSERT_TRUE(out.try_reserve(rest));
+  const PoolHold others(out, rest);
+  EXPECT_EQ(bytes(rows(client.call<Response>(ask({{0, 0}}), 11))[0]), 0u);
+  EXPECT_TRUE(hoarder.closes(2s));
+  EXPECT_GT(bytes(rows(client.call<Response>(ask({{0, 0}}), 11))[0]), 10'000u);
+}
+
+TEST_F(Fetch, a_large_request_waits_for_memory_and_small_ones_pass) {
+  append(0);
+  MemoryPool& work = rig.memory.work.pool();
+  ASSERT_TRUE(work.try_reserve(work.bytes_max()));
+  client.send(ask(std::vector<std::pair<int, std::int64_t>>(1'000, {1, 0})), 11);
+  EXPECT_FALSE(client.next_frame(5s));
+  EXPECT_GT(bytes(rows(producer.call<Response>(ask({{0, 0}}), 11))[0]), 0u);
+  work.release(work.bytes_max());
+  EXPECT_TRUE(client.next_frame(1s));
+  rig.world.run_for(1s);
+  EXPECT_EQ(work.used(), 0u);
+}
+
+TEST_F(Fetch, a_long_name_times_many_partitions_is_refused_with_advice) {
+  Request request = ask(std::vector<std::pair<int, std::int64_t>>(2'000, {1, 0}));
+  request.topics[0].topic = std::string(32'000, 't');
+  client.send(request, 11);
+  EXPECT_TRUE(client.closes(1s));
+  EXPECT_EQ(rig.log.count("--memory"), 1u);
 }
 
 }  // namespace

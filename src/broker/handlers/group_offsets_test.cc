@@ -9,7 +9,7 @@ using K = KafkaError;
 
 class GroupOffsetApis : public GroupApis {};
 
-TEST_F(GroupOffsetApis, OffsetsComeBackAsCommittedInEveryVersion) {
+TEST_F(GroupOffsetApis, offsets_come_back_as_committed_in_every_version) {
   for (std::int16_t v = 2; v <= 10; ++v) {
     wire::OffsetCommitRequest request = commit_request(v);
     if (v < 6) request.topics[0].partitions[0].committed_leader_epoch = -1;
@@ -35,7 +35,16 @@ TEST_F(GroupOffsetApis, OffsetsComeBackAsCommittedInEveryVersion) {
   }
 }
 
-TEST_F(GroupOffsetApis, OffsetFetchAnswersSeveralGroupsAndWhatIsUnknown) {
+TEST_F(GroupOffsetApis, a_member_of_an_unknown_group_fetches_no_offsets_and_no_error) {
+  wire::OffsetFetchRequest request;
+  request.groups.push_back({.group_id = "unknown", .member_id = "m", .member_epoch = 3});
+  request.groups[0].topics = {{{.name = "t", .partition_indexes = {0}}}};
+  const auto answer = client_->call<wire::OffsetFetchResponse>(request, 9).groups.at(0);
+  ASSERT_EQ(answer.error_code, 0);
+  EXPECT_EQ(answer.topics.at(0).partitions.at(0).committed_offset, -1);
+}
+
+TEST_F(GroupOffsetApis, offset_fetch_answers_several_groups_and_what_is_unknown) {
   commit(commit_request(5));
   wire::OffsetFetchRequest request;
   request.groups.push_back({.group_id = "g"});
@@ -68,10 +77,10 @@ TEST_F(GroupOffsetApis, OffsetFetchAnswersSeveralGroupsAndWhatIsUnknown) {
             code(K::unknown_topic_id));
 }
 
-TEST_F(GroupOffsetApis, CommitsAreFencedByGenerationAndMember) {
+TEST_F(GroupOffsetApis, commits_are_fenced_by_generation_and_member) {
   EXPECT_EQ(commit(commit_request(1, "m", 3), 8), code(K::illegal_generation));
   EXPECT_EQ(commit(commit_request(1, "m", 3), 9), code(K::group_id_not_found));
-  const std::string member = settle();
+  const std::string member = form_stable_group();
   EXPECT_EQ(commit(commit_request(1, member, 1)), 0);
   EXPECT_EQ(commit(commit_request(1, member, 2)), code(K::illegal_generation));
   EXPECT_EQ(commit(commit_request(1, "stranger", 1)), code(K::unknown_member_id));
@@ -81,7 +90,7 @@ TEST_F(GroupOffsetApis, CommitsAreFencedByGenerationAndMember) {
   EXPECT_EQ(commit(commit_request(1, member, 2)), code(K::rebalance_in_progress));
 }
 
-TEST_F(GroupOffsetApis, CommitsOfWhatDoesNotExistAreRefusedOneByOne) {
+TEST_F(GroupOffsetApis, commits_of_what_does_not_exist_are_refused_one_by_one) {
   wire::OffsetCommitRequest request = commit_request(1);
   request.topics[0].partitions.push_back({.partition_index = 9, .committed_offset = 1});
   request.topics[0].partitions.push_back(
@@ -98,8 +107,8 @@ TEST_F(GroupOffsetApis, CommitsOfWhatDoesNotExistAreRefusedOneByOne) {
   EXPECT_EQ(commit(request, 10), code(K::unknown_topic_id));
 }
 
-TEST_F(GroupOffsetApis, DescribeGroupsShowsMembersAndWhatIsUnknown) {
-  const std::string member = settle();
+TEST_F(GroupOffsetApis, describe_groups_shows_members_and_what_is_unknown) {
+  const std::string member = form_stable_group();
   for (std::int16_t v = 0; v <= 6; ++v) {
     wire::DescribeGroupsRequest request{.groups = {"g", "none"},
                                         .include_authorized_operations = v >= 3};
@@ -122,8 +131,8 @@ TEST_F(GroupOffsetApis, DescribeGroupsShowsMembersAndWhatIsUnknown) {
   }
 }
 
-TEST_F(GroupOffsetApis, ListGroupsFiltersByStateAndType) {
-  settle();
+TEST_F(GroupOffsetApis, list_groups_filters_by_state_and_type) {
+  form_stable_group();
   wire::OffsetCommitRequest simple = commit_request(1);
   simple.group_id = "simple";
   commit(simple);
@@ -145,8 +154,8 @@ TEST_F(GroupOffsetApis, ListGroupsFiltersByStateAndType) {
   EXPECT_EQ(list({"Strange"}, {}, 5), std::vector<std::string>{});
 }
 
-TEST_F(GroupOffsetApis, DeleteGroupsTakesEmptyOnes) {
-  const std::string member = settle();
+TEST_F(GroupOffsetApis, delete_groups_takes_empty_ones) {
+  const std::string member = form_stable_group();
   wire::DeleteGroupsRequest request{.groups_names = {"g", "none", ""}};
   for (std::int16_t v = 0; v <= 3; ++v) {
     const auto answer = client_->call<wire::DeleteGroupsResponse>(request, v);
@@ -160,7 +169,7 @@ TEST_F(GroupOffsetApis, DeleteGroupsTakesEmptyOnes) {
   EXPECT_EQ(client_->call<wire::DeleteGroupsResponse>(request, 3).results[0].error_code, 0);
 }
 
-TEST_F(GroupOffsetApis, OffsetDeleteRefusesWhatIsRead) {
+TEST_F(GroupOffsetApis, offset_delete_refuses_what_is_read) {
   wire::OffsetDeleteRequest request{.group_id = "g"};
   request.topics.push_back({"t", {{0}, {9}}});
   EXPECT_EQ(client_->call<wire::OffsetDeleteResponse>(request, 0).error_code,
@@ -183,7 +192,7 @@ TEST_F(GroupOffsetApis, OffsetDeleteRefusesWhatIsRead) {
             code(K::group_subscribed_to_topic));
 }
 
-TEST_F(GroupOffsetApis, FindCoordinatorAnswersManyKeys) {
+TEST_F(GroupOffsetApis, find_coordinator_answers_many_keys) {
   wire::FindCoordinatorRequest request{.key_type = 0, .coordinator_keys = {"a", "b", "c"}};
   for (std::int16_t v = 4; v <= 6; ++v) {
     const auto answer = client_->call<wire::FindCoordinatorResponse>(request, v);

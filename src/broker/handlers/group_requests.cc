@@ -1,5 +1,7 @@
 #include "broker/handlers/group_requests.h"
 
+#include <algorithm>
+
 #include "broker/handlers/handlers.h"
 
 namespace weir::broker::handlers {
@@ -12,47 +14,25 @@ std::string uuid_text(const Uuid& id) {
   return text;
 }
 
-AskedPartition find_one(const Broker& broker, const AskedTopic& topic, std::int32_t partition) {
-  const state::TopicInfo* info = find_topic(broker.catalog(), topic.id, topic.name);
-  const bool by_id = !topic.id.is_nil();
-  AskedPartition out;
-  if (info == nullptr) {
-    out.error = by_id ? KafkaError::unknown_topic_id : KafkaError::unknown_topic_or_partition;
-  } else if (!has_partition(*info, partition)) {
-    out.error = KafkaError::unknown_topic_or_partition;
-  } else {
-    out.at = {info->id, PartitionIndex(partition)};
-  }
-  return out;
-}
-
-std::vector<std::vector<AskedPartition>> find_all(const Broker& broker,
-                                                  const std::vector<AskedTopic>& topics,
-                                                  bool& missing) {
-  std::vector<std::vector<AskedPartition>> out;
-  for (const AskedTopic& topic : topics) {
-    auto& partitions = out.emplace_back();
-    for (std::int32_t index : topic.partitions) {
-      partitions.push_back(find_one(broker, topic, index));
-      missing |= partitions.back().error != KafkaError::none;
-    }
-  }
-  return out;
-}
-
 }  // namespace
 
-KafkaError check_group_id(std::string_view group) {
+KafkaError check_group(const Access& access, Operation operation, std::string_view group) {
+  const KafkaError denied = access.check(operation, Resource::group(group));
+  if (denied != KafkaError::none) return denied;
   const bool good = !group.empty() && group.size() <= kGroupIdBytesMax;
   return good ? KafkaError::none : KafkaError::invalid_group_id;
 }
 
-KafkaError error_of(const engine::GroupOutcome& outcome) {
-  // Trying again would not make it smaller.
-  if (outcome.failure && outcome.failure->code == ErrorCode::too_large)
-    return KafkaError::invalid_request;
-  if (outcome.failure) return to_kafka(ApiClass::coordinator, outcome.failure->code);
-  return to_kafka(ApiClass::coordinator, outcome.refusal);
+KafkaError error_of(const RequestContext& context, const api::Outcome& outcome) {
+  const ApiClass api = api_class(context.api_key);
+  return outcome.failure ? to_kafka(api, outcome.failure->code) : to_kafka(api, outcome.refusal);
+}
+
+void log_if_too_large(const Broker& broker, const RequestContext& context,
+                      const api::Outcome& outcome) {
+  if (!outcome.failure || !outcome.failure->is(ErrorCode::too_large)) return;
+  broker.log().warn("group_request_too_large",
+                    {{"peer", context.connection.peer.host}, {"why", outcome.failure->message}});
 }
 
 std::string client_host_of(const RequestContext& context) {
@@ -66,20 +46,17 @@ std::string new_member_id(Broker& broker, const RequestContext& context,
   return prefix + "-" + uuid_text(broker.random().id128<Uuid>());
 }
 
-rt::Task<std::vector<std::vector<AskedPartition>>> resolve(Broker& broker,
-                                                           std::vector<AskedTopic> topics,
-                                                           MonoTime deadline) {
-  bool missing = false;
-  auto found = find_all(broker, topics, missing);
-  if (!missing) co_return found;
-  auto proved = co_await broker.engine().barrier(deadline);
-  found = find_all(broker, topics, missing);
-  if (proved) co_return found;
-  const KafkaError unproved = to_kafka(ApiClass::coordinator, proved.error().code);
-  for (auto& partitions : found)
-    for (AskedPartition& partition : partitions)
-      if (partition.error != KafkaError::none) partition.error = unproved;
-  co_return found;
+std::vector<std::vector<AskedPartition>> find_partitions(const TopicView& topics,
+                                                         const Names& names) {
+  std::vector<std::vector<AskedPartition>> out;
+  for (const api::NamedTopic& topic : names) {
+    auto& partitions = out.emplace_back();
+    for (std::int32_t index : topic.partitions) {
+      const Lookup found = topics.find(key_of(topic), index);
+      partitions.push_back({found.at, found.error});
+    }
+  }
+  return out;
 }
 
 }  // namespace weir::broker::handlers

@@ -1,4 +1,5 @@
 // What the handlers of groups share: who asks, which topics are meant, which error is said.
+// Tests: groups_test.cc, group_offsets_test.cc.
 #pragma once
 
 #include <optional>
@@ -7,39 +8,36 @@
 #include <vector>
 
 #include "api/groups.h"
+#include "broker/access/resolve.h"
 #include "broker/broker.h"
 #include "broker/error_map.h"
 #include "broker/request_context.h"
-#include "broker/topic_lookup.h"
 
 namespace weir::broker::handlers {
 
 /// The longest group id, member id or instance id that the state takes.
 inline constexpr std::size_t kGroupIdBytesMax = 4'096;
 
-/// INVALID_GROUP_ID for an empty or absurd id.
-KafkaError check_group_id(std::string_view group);
-KafkaError error_of(const engine::GroupOutcome& outcome);
+/// Refuses a group on which `operation` is forbidden, then an id that is empty or too long.
+KafkaError check_group(const Access& access, Operation operation, std::string_view group);
+KafkaError error_of(const RequestContext& context, const api::Outcome& outcome);
+/// Logs why a request was too large, for APIs whose answers have no place for a message.
+void log_if_too_large(const Broker& broker, const RequestContext& context,
+                      const api::Outcome& outcome);
 
-/// As DescribeGroups shows them.
+/// Returns the client's address in the form that DescribeGroups shows.
 std::string client_host_of(const RequestContext& context);
-/// A new id for a member: its instance or client id, and a UUID.
+/// Makes a member id from the member's instance id or client id, and a UUID.
 std::string new_member_id(Broker& broker, const RequestContext& context,
                           const std::optional<std::string>& instance);
 
 /// A partition that a request names, and what it is called here.
 struct AskedPartition {
-  state::PartitionRef at;
+  api::PartitionRef at;
   KafkaError error = KafkaError::none;
 };
-struct AskedTopic {
-  std::string name;
-  TopicId id;
-  std::vector<std::int32_t> partitions;
-};
-/// Partitions in the order of the request. What does not exist is said after a barrier only.
-rt::Task<std::vector<std::vector<AskedPartition>>> resolve(Broker& broker,
-                                                           std::vector<AskedTopic> topics,
-                                                           MonoTime deadline);
+/// Looks up all partitions, in the order of `names`. The result may be kept across a suspension.
+std::vector<std::vector<AskedPartition>> find_partitions(const TopicView& topics,
+                                                         const Names& names);
 
 }  // namespace weir::broker::handlers

@@ -8,7 +8,7 @@ using testing::RawClient;
 using Join = wire::JoinGroupResponse;
 using K = KafkaError;
 
-TEST_F(GroupApis, JoinGroupAsksForAMemberIdFromVersion4On) {
+TEST_F(GroupApis, join_group_asks_for_a_member_id_from_version_4_on) {
   for (std::int16_t v = 0; v <= 9; ++v) {
     wire::JoinGroupRequest request = join_request();
     request.group_id = "v" + std::to_string(v);
@@ -30,7 +30,7 @@ TEST_F(GroupApis, JoinGroupAsksForAMemberIdFromVersion4On) {
   }
 }
 
-TEST_F(GroupApis, JoinGroupRefusesWhatCannotBe) {
+TEST_F(GroupApis, join_group_refuses_what_cannot_be) {
   EXPECT_EQ(join(join_request("stranger"), 9).error_code, code(K::unknown_member_id));
   wire::JoinGroupRequest request = join_request();
   request.group_id = "";
@@ -45,13 +45,13 @@ TEST_F(GroupApis, JoinGroupRefusesWhatCannotBe) {
   request = join_request();
   request.protocols.clear();
   EXPECT_EQ(join(request, 9).error_code, code(K::inconsistent_group_protocol));
-  settle();
+  form_stable_group();
   request = join_request();
   request.protocol_type = "connect";
   EXPECT_EQ(join(request, 9).error_code, code(K::inconsistent_group_protocol));
 }
 
-TEST_F(GroupApis, JoinGroupKeepsTheGroupWithinItsSize) {
+TEST_F(GroupApis, join_group_keeps_the_group_within_its_size) {
   // The first has its generation already; the next three wait for another one.
   std::vector<std::unique_ptr<RawClient>> clients;
   for (int i = 0; i < 4; ++i) {
@@ -63,14 +63,18 @@ TEST_F(GroupApis, JoinGroupKeepsTheGroupWithinItsSize) {
   EXPECT_EQ(join(request, 3).error_code, code(K::group_max_size_reached));
 }
 
-TEST_F(GroupApis, HeartbeatsAndSyncsNameTheirProblem) {
-  const std::string member = settle();
+TEST_F(GroupApis, heartbeats_and_syncs_name_their_problem) {
+  const std::string member = form_stable_group();
   EXPECT_EQ(beat(member, 1), 0);
   EXPECT_EQ(beat(member, 2), code(K::illegal_generation));
   EXPECT_EQ(beat("stranger", 1), code(K::unknown_member_id));
   EXPECT_EQ(sync(member, 7).error_code, code(K::illegal_generation));
   wire::SyncGroupRequest other{
-      .group_id = "g", .generation_id = 1, .member_id = member, .protocol_name = "sticky"};
+      .group_id = "g", .generation_id = 1, .member_id = member, .protocol_type = "consumer"};
+  EXPECT_EQ(client_->call<wire::SyncGroupResponse>(other, 5).error_code,
+            code(K::inconsistent_group_protocol))
+      << "no name";
+  other.protocol_name = "sticky";
   EXPECT_EQ(client_->call<wire::SyncGroupResponse>(other, 5).error_code,
             code(K::inconsistent_group_protocol));
   RawClient second = rig_->connect();
@@ -85,7 +89,7 @@ TEST_F(GroupApis, HeartbeatsAndSyncsNameTheirProblem) {
   }
 }
 
-TEST_F(GroupApis, StaticMembersComeBackWithoutARebalance) {
+TEST_F(GroupApis, static_members_come_back_without_a_rebalance) {
   wire::JoinGroupRequest request = join_request();
   request.group_instance_id = "i";
   const Join first = join(request, 9);
@@ -113,8 +117,8 @@ TEST_F(GroupApis, StaticMembersComeBackWithoutARebalance) {
             code(K::fenced_instance_id));
 }
 
-TEST_F(GroupApis, LeaveGroupAnswersEachMember) {
-  const std::string member = settle();
+TEST_F(GroupApis, leave_group_answers_each_member) {
+  const std::string member = form_stable_group();
   wire::LeaveGroupRequest request{.group_id = "g"};
   request.members.push_back({.member_id = member});
   request.members.push_back({.member_id = "stranger"});
@@ -125,7 +129,7 @@ TEST_F(GroupApis, LeaveGroupAnswersEachMember) {
   EXPECT_EQ(answer.members[0].error_code, 0);
   EXPECT_EQ(answer.members[1].error_code, code(K::unknown_member_id));
   EXPECT_EQ(answer.members[2].error_code, code(K::unknown_member_id));
-  const std::string again = settle();
+  const std::string again = form_stable_group();
   for (std::int16_t v = 0; v <= 2; ++v) {
     wire::LeaveGroupRequest one{.group_id = "g", .member_id = again};
     EXPECT_EQ(client_->call<wire::LeaveGroupResponse>(one, v).error_code,

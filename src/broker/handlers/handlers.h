@@ -1,5 +1,6 @@
-// The handlers, one file per API key, numbered like the schemas. Each file opens with the versions
-// and the behaviours that it serves. `handler_table` is the list that a Server is given.
+// The handlers, one file per API key, numbered like the schemas. Each file opens with a line for
+// every version that changes what weir does; a version without a line is served like the one before
+// it. The tests in this folder are grouped by subject.
 #pragma once
 
 #include "broker/broker.h"

@@ -57,7 +57,7 @@ class LargeAnswers : public GroupApis {
   }
 };
 
-TEST_F(LargeAnswers, WhatARequestNamesManyTimesIsAnsweredOnce) {
+TEST_F(LargeAnswers, what_a_request_names_many_times_is_answered_once) {
   commit_much("g");
   const Repeating all[] = {
       {"Metadata",
@@ -92,7 +92,7 @@ TEST_F(LargeAnswers, WhatARequestNamesManyTimesIsAnsweredOnce) {
   expect_once(all);
 }
 
-TEST_F(LargeAnswers, WhatIsDescribedManyTimesIsDescribedOnce) {
+TEST_F(LargeAnswers, what_is_described_many_times_is_described_once) {
   commit_much("g");
   const Repeating all[] = {
       {"FindCoordinator",
@@ -142,7 +142,7 @@ TEST_F(LargeAnswers, WhatIsDescribedManyTimesIsDescribedOnce) {
   expect_once(all);
 }
 
-TEST_F(LargeAnswers, AGroupNamedTwiceIsAnsweredWithAllThatWasAskedOfIt) {
+TEST_F(LargeAnswers, a_group_named_twice_is_answered_with_all_that_was_asked_of_it) {
   commit_much("g");
   wire::OffsetFetchRequest request;
   for (const std::int32_t partition : {1, 0, 1}) {
@@ -163,7 +163,7 @@ TEST_F(LargeAnswers, AGroupNamedTwiceIsAnsweredWithAllThatWasAskedOfIt) {
   EXPECT_EQ(whole.groups[0].topics.at(0).partitions.at(0).committed_offset, 5);
 }
 
-TEST_F(LargeAnswers, OffsetsThatDoNotFitTheMemoryAreRefusedGroupByGroup) {
+TEST_F(LargeAnswers, offsets_that_do_not_fit_the_memory_are_refused_group_by_group) {
   wire::OffsetFetchRequest request;
   for (int i = 0; i < 40; ++i) {
     const std::string group = "g" + std::to_string(i);
@@ -188,7 +188,7 @@ TEST_F(LargeAnswers, OffsetsThatDoNotFitTheMemoryAreRefusedGroupByGroup) {
   EXPECT_EQ(rig_->memory.out.pool().used(), 0u) << "given back when the answer is written";
 }
 
-TEST_F(LargeAnswers, ConfigsThatDoNotFitTheMemoryAreRefusedResourceByResource) {
+TEST_F(LargeAnswers, configs_that_do_not_fit_the_memory_are_refused_resource_by_resource) {
   wire::DescribeConfigsRequest request{.include_synonyms = true, .include_documentation = true};
   for (int i = 0; i < 20; ++i) {
     create("topic-" + std::to_string(i));
@@ -206,7 +206,7 @@ TEST_F(LargeAnswers, ConfigsThatDoNotFitTheMemoryAreRefusedResourceByResource) {
   EXPECT_NE(last.error_message.value_or("").find("fewer resources at once"), std::string::npos);
 }
 
-TEST_F(LargeAnswers, MetadataWithoutMemoryIsAskedForAgain) {
+TEST_F(LargeAnswers, metadata_without_memory_is_asked_for_again) {
   run([](engine::ClusterEngine& e, MonoTime until) -> rt::Task<void> {
     co_await e.create_topics({{"wide", 2'000, 3, {}}}, until);
   }(*engine_, rig_->node.loop().now() + 5s));

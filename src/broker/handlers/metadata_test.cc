@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/rig.h"
 #include "wire/describe_cluster.h"
 #include "wire/describe_topic_partitions.h"
@@ -31,7 +31,7 @@ class Metadata : public ::testing::Test {
   }
 };
 
-TEST_F(Metadata, NamesBrokersTopicsAndLeadersInEveryVersion) {
+TEST_F(Metadata, names_brokers_topics_and_leaders_in_every_version) {
   const TopicId id = rig.engine.state.add_topic("t", 2);
   for (std::int16_t v = Request::kVersionMin; v <= Request::kVersionMax; ++v) {
     Response response = client.call<Response>(named({"t"}, v < 4), v);
@@ -65,7 +65,7 @@ TEST_F(Metadata, NamesBrokersTopicsAndLeadersInEveryVersion) {
   }
 }
 
-TEST_F(Metadata, NullMeansAllAndEmptyMeansNone) {
+TEST_F(Metadata, null_means_all_and_empty_means_none) {
   rig.engine.state.add_topic("a", 1);
   rig.engine.state.add_topic("b", 1);
   Request all;
@@ -75,17 +75,17 @@ TEST_F(Metadata, NullMeansAllAndEmptyMeansNone) {
   EXPECT_EQ(client.call<Response>(Request{}, 9).topics.size(), 0u);
 }
 
-TEST_F(Metadata, AnUnknownTopicIsSaidAfterABarrier) {
+TEST_F(Metadata, an_unknown_topic_is_said_after_a_barrier) {
   EXPECT_EQ(error_of("nope"), code(KafkaError::unknown_topic_or_partition));
   EXPECT_EQ(rig.engine.barriers, 1);
 }
 
-TEST_F(Metadata, ABarrierThatFailsIsRetriableAndNeverUnknownTopic) {
+TEST_F(Metadata, a_barrier_that_fails_is_retriable_and_never_unknown_topic) {
   rig.engine.failure = ErrorCode::timed_out;
   EXPECT_EQ(error_of("nope"), code(KafkaError::leader_not_available));
 }
 
-TEST_F(Metadata, CreatesTopicsWithTheBrokersDefaults) {
+TEST_F(Metadata, creates_topics_with_the_brokers_defaults) {
   rig.engine.state.change_broker_config(NodeId(-1), "num.partitions", std::nullopt);
   EXPECT_EQ(error_of("fresh", true), 0);
   EXPECT_EQ(rig.engine.state.find("fresh")->partitions, 1);
@@ -94,7 +94,7 @@ TEST_F(Metadata, CreatesTopicsWithTheBrokersDefaults) {
   EXPECT_EQ(both.topics[0].error_code + both.topics[1].error_code, 0);
 }
 
-TEST_F(Metadata, CreatesNothingThatIsNotAllowed) {
+TEST_F(Metadata, creates_nothing_that_is_not_allowed) {
   EXPECT_EQ(error_of("nope", false), code(KafkaError::unknown_topic_or_partition));
   EXPECT_EQ(error_of("", true), code(KafkaError::invalid_topic_exception));
   EXPECT_EQ(error_of("a b", true), code(KafkaError::invalid_topic_exception));
@@ -106,14 +106,14 @@ TEST_F(Metadata, CreatesNothingThatIsNotAllowed) {
   EXPECT_EQ(rig.engine.state.topic_count(), 1u);
 }
 
-TEST(MetadataOptions, AutoCreationCanBeSwitchedOff) {
+TEST(MetadataOptions, auto_creation_can_be_switched_off) {
   Rig rig(handler_table(), {.given = {{"auto.create.topics.enable", "false"}}});
   auto client = rig.connect();
   Response response = client.call<Response>(named({"nope"}, true), 9);
   EXPECT_EQ(response.topics[0].error_code, code(KafkaError::unknown_topic_or_partition));
 }
 
-TEST(MetadataOptions, NumPartitionsGivenAtTheStartCounts) {
+TEST(MetadataOptions, num_partitions_given_at_the_start_counts) {
   Rig rig(handler_table(),
           {.given = {{"num.partitions", "7"}, {"default.replication.factor", "2"}}});
   auto client = rig.connect();
@@ -122,7 +122,7 @@ TEST(MetadataOptions, NumPartitionsGivenAtTheStartCounts) {
   EXPECT_EQ(response.topics[0].partitions[0].replica_nodes.size(), 2u);
 }
 
-TEST_F(Metadata, TopicsByIdAndUnknownIds) {
+TEST_F(Metadata, topics_by_id_and_unknown_ids) {
   const TopicId id = rig.engine.state.add_topic("t", 1);
   Request request;
   request.topics->push_back({.topic_id = id, .name = std::nullopt});
@@ -135,12 +135,12 @@ TEST_F(Metadata, TopicsByIdAndUnknownIds) {
   EXPECT_FALSE(response.topics[1].name.has_value());
 }
 
-TEST_F(Metadata, ATopicNamedTwiceIsAnsweredOnce) {
+TEST_F(Metadata, a_topic_named_twice_is_answered_once) {
   rig.engine.state.add_topic("t", 1);
   EXPECT_EQ(client.call<Response>(named({"t", "t"}), 9).topics.size(), 1u);
 }
 
-TEST_F(Metadata, LeadersAreInTheZoneOfTheClient) {
+TEST_F(Metadata, leaders_are_in_the_zone_of_the_client) {
   rig.engine.state.add_broker(2, "a");
   rig.engine.state.add_broker(3, "b");
   rig.engine.state.add_topic("t", 20);
@@ -160,7 +160,7 @@ TEST_F(Metadata, LeadersAreInTheZoneOfTheClient) {
   EXPECT_EQ(response.brokers[1].rack, "a");
 }
 
-TEST_F(Metadata, TheReplicationFactorAskedForIsReported) {
+TEST_F(Metadata, the_replication_factor_asked_for_is_reported) {
   rig.engine.state.add_topic("t", 1);
   rig.engine.state.find("t")->replication_factor = 3;
   Response response = client.call<Response>(named({"t"}), 9);
@@ -168,7 +168,7 @@ TEST_F(Metadata, TheReplicationFactorAskedForIsReported) {
   EXPECT_EQ(response.topics[0].partitions[0].isr_nodes.size(), 3u);
 }
 
-TEST_F(Metadata, DescribeClusterShowsRacksAndTheControllerIsTheAnsweringBroker) {
+TEST_F(Metadata, describe_cluster_shows_racks_and_the_controller_is_the_answering_broker) {
   rig.engine.state.add_broker(2, "a");
   auto response = client.call<wire::DescribeClusterResponse>(wire::DescribeClusterRequest{}, 1);
   EXPECT_EQ(response.controller_id, 1);
@@ -179,7 +179,7 @@ TEST_F(Metadata, DescribeClusterShowsRacksAndTheControllerIsTheAnsweringBroker) 
   EXPECT_EQ(response.error_code, code(KafkaError::mismatched_endpoint_type));
 }
 
-TEST_F(Metadata, FindCoordinatorForManyKeysAndEachType) {
+TEST_F(Metadata, find_coordinator_for_many_keys_and_each_type) {
   for (std::int8_t type : {0, 1}) {
     auto response = client.call<wire::FindCoordinatorResponse>(
         wire::FindCoordinatorRequest{.key_type = type, .coordinator_keys = {"a", "b"}}, 4);
@@ -197,7 +197,7 @@ TEST_F(Metadata, FindCoordinatorForManyKeysAndEachType) {
   EXPECT_EQ(bad.coordinators[0].error_code, code(KafkaError::invalid_request));
 }
 
-TEST_F(Metadata, DescribeTopicPartitionsPagesWithACursor) {
+TEST_F(Metadata, describe_topic_partitions_pages_with_a_cursor) {
   rig.engine.state.add_topic("a", 3);
   rig.engine.state.add_topic("b", 3);
   wire::DescribeTopicPartitionsRequest request{.response_partition_limit = 2};
@@ -215,6 +215,42 @@ TEST_F(Metadata, DescribeTopicPartitionsPagesWithACursor) {
   auto unknown = client.call<wire::DescribeTopicPartitionsResponse>(
       wire::DescribeTopicPartitionsRequest{.topics = {{.name = "zz"}}}, 0);
   EXPECT_EQ(unknown.topics[0].error_code, code(KafkaError::unknown_topic_or_partition));
+}
+
+TEST_F(Metadata, authorized_operations_are_those_of_a_kafka_without_authorizer) {
+  rig.engine.state.add_topic("t", 1);
+  Request request = named({"t"});
+  EXPECT_EQ(client.call<Response>(request, 9).topics.at(0).topic_authorized_operations, INT32_MIN);
+  request.include_cluster_authorized_operations = true;
+  request.include_topic_authorized_operations = true;
+  const Response response = client.call<Response>(request, 9);
+  EXPECT_EQ(response.topics.at(0).topic_authorized_operations, 3576);
+  EXPECT_EQ(response.cluster_authorized_operations, 8096);
+  const auto cluster = client.call<wire::DescribeClusterResponse>(
+      wire::DescribeClusterRequest{.include_cluster_authorized_operations = true}, 1);
+  EXPECT_EQ(cluster.cluster_authorized_operations, 8096);
+  const auto page =
+      client.call<wire::DescribeTopicPartitionsResponse>(wire::DescribeTopicPartitionsRequest{}, 0);
+  EXPECT_EQ(page.topics.at(0).topic_authorized_operations, 3576);
+}
+
+TEST_F(Metadata, a_cursor_before_the_first_partition_is_invalid) {
+  rig.engine.state.add_topic("t", 1);
+  wire::DescribeTopicPartitionsRequest request{.topics = {{.name = "t"}}};
+  request.cursor = {.topic_name = "t", .partition_index = -1};
+  EXPECT_EQ(client.call<wire::DescribeTopicPartitionsResponse>(request, 0).topics.at(0).error_code,
+            code(KafkaError::invalid_request));
+}
+
+TEST_F(Metadata, a_share_key_names_group_topic_id_and_partition) {
+  const auto find = [&](std::string key) {
+    const wire::FindCoordinatorRequest request{.key_type = 2, .coordinator_keys = {std::move(key)}};
+    return client.call<wire::FindCoordinatorResponse>(request, 6).coordinators.at(0).error_code;
+  };
+  const std::string id(22, 'A');
+  EXPECT_EQ(find("a:b:" + id + ":3"), 0);
+  for (const std::string& bad : {id, ":" + id + ":3", "g:" + id + ":x", "g:" + id + "A:3"})
+    EXPECT_EQ(find(bad), code(KafkaError::invalid_request)) << bad;
 }
 
 }  // namespace

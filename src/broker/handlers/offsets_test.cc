@@ -1,8 +1,8 @@
 // ListOffsets, OffsetForLeaderEpoch, InitProducerId.
 #include <gtest/gtest.h>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/batches.h"
 #include "broker/testing/rig.h"
 #include "wire/init_producer_id.h"
@@ -46,7 +46,7 @@ class Offsets : public ::testing::Test {
   RawClient client = rig.connect();
 };
 
-TEST_F(Offsets, LatestAndEarliestInEveryVersion) {
+TEST_F(Offsets, latest_and_earliest_in_every_version) {
   for (std::int16_t v = 1; v <= 11; ++v) {
     EXPECT_EQ(list(-1, v).offset, 3) << v;
     EXPECT_EQ(list(-2, v).offset, 1) << v;
@@ -60,7 +60,7 @@ TEST_F(Offsets, LatestAndEarliestInEveryVersion) {
   }
 }
 
-TEST_F(Offsets, TimestampsFindTheFirstRecordAtOrAfter) {
+TEST_F(Offsets, timestamps_find_the_first_record_at_or_after) {
   EXPECT_EQ(list(1001).offset, 1);
   EXPECT_EQ(list(1001).timestamp, 3000);
   Row none = list(9999);
@@ -69,7 +69,7 @@ TEST_F(Offsets, TimestampsFindTheFirstRecordAtOrAfter) {
   EXPECT_EQ(none.error_code, 0);
 }
 
-TEST_F(Offsets, SpecialValuesAnswerAsAKafkaWithoutRemoteStorage) {
+TEST_F(Offsets, special_values_answer_as_a_kafka_without_remote_storage) {
   EXPECT_EQ(list(-3).offset, 1);
   EXPECT_EQ(list(-3).timestamp, 3000);
   EXPECT_EQ(list(-4).offset, 1);
@@ -78,7 +78,7 @@ TEST_F(Offsets, SpecialValuesAnswerAsAKafkaWithoutRemoteStorage) {
   EXPECT_EQ(list(-5).error_code, 0);
 }
 
-TEST_F(Offsets, SpecialValuesBelowTheirVersionAreUnsupported) {
+TEST_F(Offsets, special_values_below_their_version_are_unsupported) {
   EXPECT_EQ(list(-3, 6).error_code, code(KafkaError::unsupported_version));
   EXPECT_EQ(list(-4, 7).error_code, code(KafkaError::unsupported_version));
   EXPECT_EQ(list(-5, 8).error_code, code(KafkaError::unsupported_version));
@@ -86,26 +86,26 @@ TEST_F(Offsets, SpecialValuesBelowTheirVersionAreUnsupported) {
   EXPECT_EQ(list(-77).error_code, code(KafkaError::unsupported_version));
 }
 
-TEST_F(Offsets, UnknownPartitionsAndNewerEpochsAreErrorsAfterABarrier) {
+TEST_F(Offsets, unknown_partitions_and_newer_epochs_are_errors_after_a_barrier) {
   const int before = rig.engine.barriers;
   EXPECT_EQ(list(-1, 11, 0, 5).error_code, code(KafkaError::unknown_topic_or_partition));
   EXPECT_EQ(list(-1, 11, 0, 0, 99).error_code, code(KafkaError::unknown_leader_epoch));
   EXPECT_EQ(rig.engine.barriers, before + 2);
 }
 
-TEST_F(Offsets, APartitionNamedTwiceIsInvalid) {
+TEST_F(Offsets, a_partition_named_twice_is_invalid) {
   wire::ListOffsetsRequest request{.replica_id = -1};
   request.topics.push_back({.name = "t", .partitions = {{.timestamp = -1}, {.timestamp = -2}}});
   auto response = client.call<wire::ListOffsetsResponse>(request, 5);
   EXPECT_EQ(response.topics[0].partitions[1].error_code, code(KafkaError::invalid_request));
 }
 
-TEST_F(Offsets, AFailedBarrierIsRetriable) {
+TEST_F(Offsets, a_failed_barrier_is_retriable) {
   rig.engine.failure = ErrorCode::timed_out;
   EXPECT_EQ(list(-1).error_code, code(KafkaError::kafka_storage_error));
 }
 
-TEST_F(Offsets, OffsetForLeaderEpochHasNoEndUpToTheCurrentEpoch) {
+TEST_F(Offsets, offset_for_leader_epoch_has_no_end_up_to_the_current_epoch) {
   constexpr std::int64_t kNoEnd = std::numeric_limits<std::int64_t>::max();
   const auto ask = [&](std::int32_t epoch, std::int32_t partition = 0) {
     wire::OffsetForLeaderEpochRequest request;
@@ -125,7 +125,7 @@ TEST_F(Offsets, OffsetForLeaderEpochHasNoEndUpToTheCurrentEpoch) {
   EXPECT_EQ(ask(now, 8).error_code, code(KafkaError::unknown_topic_or_partition));
 }
 
-TEST_F(Offsets, InitProducerIdGivesFreshIdsInEveryVersion) {
+TEST_F(Offsets, init_producer_id_gives_fresh_ids_in_every_version) {
   std::set<std::int64_t> ids;
   for (std::int16_t v = 0; v <= 5; ++v) {
     auto response = client.call<wire::InitProducerIdResponse>(
@@ -137,8 +137,19 @@ TEST_F(Offsets, InitProducerIdGivesFreshIdsInEveryVersion) {
   rig.engine.failure = ErrorCode::unavailable;
   auto failed = client.call<wire::InitProducerIdResponse>(
       wire::InitProducerIdRequest{.transactional_id = std::nullopt}, 4);
-  EXPECT_EQ(failed.error_code, code(KafkaError::coordinator_not_available));
+  EXPECT_EQ(failed.error_code, code(KafkaError::coordinator_load_in_progress));
   EXPECT_EQ(failed.producer_id, -1);
+}
+
+TEST_F(Offsets, init_producer_id_wants_id_and_epoch_together) {
+  const auto init = [&](std::int64_t id, std::int16_t epoch) {
+    const wire::InitProducerIdRequest request{
+        .transactional_id = std::nullopt, .producer_id = id, .producer_epoch = epoch};
+    return client.call<wire::InitProducerIdResponse>(request, 4).error_code;
+  };
+  EXPECT_EQ(init(7, -1), code(KafkaError::invalid_request));
+  EXPECT_EQ(init(-1, 0), code(KafkaError::invalid_request));
+  EXPECT_EQ(init(7, 0), 0);
 }
 
 }  // namespace

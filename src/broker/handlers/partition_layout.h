@@ -1,11 +1,12 @@
 // Leader, epoch and replicas of one partition: what Metadata and DescribeTopicPartitions say alike.
+// Tests: metadata_test.cc.
 #pragma once
 
 #include <cstdint>
 #include <vector>
 
+#include "api/catalog.h"
 #include "broker/placement.h"
-#include "state/catalog.h"
 
 namespace weir::broker::handlers {
 
@@ -16,7 +17,7 @@ struct PartitionLayout {
 };
 
 /// `placement.known()` must hold.
-inline PartitionLayout layout_of(const Placement& placement, const state::TopicInfo& topic,
+inline PartitionLayout layout_of(const Placement& placement, const api::TopicInfo& topic,
                                  std::int32_t partition) {
   const NodeId leader = placement.leader({topic.id, PartitionIndex(partition)});
   return {leader.value, placement.epoch().value,

@@ -1,5 +1,5 @@
 // What a request names several times is answered once: else a small request could ask for one large
-// thing a thousand times (answer_room.h).
+// thing a thousand times (answer_room.h). Tests: large_answers_test.cc.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@ namespace weir::broker::handlers {
 
 /// Leaves the first item of each key, in order; `merge(first, later)` adds what a later one asks.
 template <class Item, class KeyOf, class Merge>
-void fold_repeated(std::vector<Item>& items, KeyOf key_of, Merge merge) {
+void merge_repeated(std::vector<Item>& items, KeyOf key_of, Merge merge) {
   std::map<std::decay_t<std::invoke_result_t<KeyOf, const Item&>>, std::size_t> seen;
   std::vector<Item> out;
   out.reserve(items.size());
@@ -28,12 +28,12 @@ void fold_repeated(std::vector<Item>& items, KeyOf key_of, Merge merge) {
 }
 
 template <class Item, class KeyOf>
-void fold_repeated(std::vector<Item>& items, KeyOf key_of) {
-  fold_repeated(items, key_of, [](Item&, Item&) {});
+void merge_repeated(std::vector<Item>& items, KeyOf key_of) {
+  merge_repeated(items, key_of, [](Item&, Item&) {});
 }
 
-/// For many small numbers: takes as much memory as they do.
-inline void fold_repeated(std::vector<std::int32_t>& numbers) {
+/// Leaves the first of each number, and needs only as much memory again as the numbers take.
+inline void merge_repeated(std::vector<std::int32_t>& numbers) {
   std::vector<std::int32_t> sorted = numbers;
   std::ranges::sort(sorted);
   const auto repeated = std::ranges::unique(sorted);
@@ -49,14 +49,15 @@ inline void fold_repeated(std::vector<std::int32_t>& numbers) {
   });
 }
 
-/// Topics that name partitions: each topic once, with each of its partitions once.
+/// Leaves each topic once, with each of its partitions once.
 template <class Topic, class KeyOf, class Partitions>
-void fold_topics(std::vector<Topic>& topics, KeyOf key_of, Partitions Topic::* partitions) {
-  fold_repeated(topics, key_of, [&](Topic& first, Topic& later) {
+void merge_repeated_topics(std::vector<Topic>& topics, KeyOf key_of,
+                           Partitions Topic::* partitions) {
+  merge_repeated(topics, key_of, [&](Topic& first, Topic& later) {
     auto& to = first.*partitions;
     to.insert(to.end(), (later.*partitions).begin(), (later.*partitions).end());
   });
-  for (Topic& topic : topics) fold_repeated(topic.*partitions);
+  for (Topic& topic : topics) merge_repeated(topic.*partitions);
 }
 
 }  // namespace weir::broker::handlers

@@ -1,4 +1,5 @@
 // The one log directory that DescribeLogDirs reports and AlterReplicaLogDirs knows: the store.
+// Tests: admin_test.cc.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,5 @@
 // Who a client is to the subscriptions of client metrics: what both telemetry APIs look at.
+// Tests: telemetry_test.cc.
 #pragma once
 
 #include "broker/request_context.h"

@@ -1,8 +1,8 @@
 // GetTelemetrySubscriptions and PushTelemetry, with subscriptions made through the config APIs.
 #include <gtest/gtest.h>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/telemetry/testing/otlp_writer.h"
 #include "broker/testing/rig.h"
 #include "codec/codec.h"
@@ -57,7 +57,7 @@ class Telemetry : public ::testing::Test {
   std::string message;
 };
 
-TEST_F(Telemetry, WithoutSubscriptionsNothingIsAskedFor) {
+TEST_F(Telemetry, without_subscriptions_nothing_is_asked_for) {
   const Subscribed answer = ask();
   EXPECT_EQ(answer.error_code, 0);
   EXPECT_FALSE(answer.client_instance_id.is_nil());
@@ -68,7 +68,7 @@ TEST_F(Telemetry, WithoutSubscriptionsNothingIsAskedFor) {
   EXPECT_TRUE(answer.delta_temporality);
 }
 
-TEST_F(Telemetry, TheUnionOfMatchingSubscriptionsIsAskedForAtTheShortestInterval) {
+TEST_F(Telemetry, the_union_of_matching_subscriptions_is_asked_for_at_the_shortest_interval) {
   EXPECT_EQ(set("a", "metrics", "one.,two."), 0);
   EXPECT_EQ(set("a", "interval.ms", "20000"), 0);
   EXPECT_EQ(set("b", "metrics", "two.,three."), 0);
@@ -87,7 +87,7 @@ TEST_F(Telemetry, TheUnionOfMatchingSubscriptionsIsAskedForAtTheShortestInterval
   EXPECT_EQ(ask().push_interval_ms, 20'000) << "without any config a subscription is gone";
 }
 
-TEST_F(Telemetry, PushedMetricsAreShownWhateverTheirCodec) {
+TEST_F(Telemetry, pushed_metrics_are_shown_whatever_their_codec) {
   EXPECT_EQ(set("a", "metrics", "*"), 0);
   EXPECT_EQ(set("a", "interval.ms", "1000"), 0);
   for (codec::Codec codec : {codec::Codec::none, codec::Codec::gzip, codec::Codec::snappy,
@@ -99,7 +99,7 @@ TEST_F(Telemetry, PushedMetricsAreShownWhateverTheirCodec) {
   EXPECT_TRUE(shows("client_id=\"test\""));
 }
 
-TEST_F(Telemetry, AnOutdatedSubscriptionMustBeAskedForAgain) {
+TEST_F(Telemetry, an_outdated_subscription_must_be_asked_for_again) {
   const Subscribed old = ask();
   EXPECT_EQ(set("a", "metrics", "x."), 0);
   EXPECT_EQ(push(old, ""), code(KafkaError::unknown_subscription_id));
@@ -110,7 +110,7 @@ TEST_F(Telemetry, AnOutdatedSubscriptionMustBeAskedForAgain) {
   EXPECT_EQ(push(fresh, metrics_data(metric("x.y", 1))), 0);
 }
 
-TEST_F(Telemetry, WhatCannotBeTakenIsRefused) {
+TEST_F(Telemetry, what_cannot_be_taken_is_refused) {
   const auto refused = [&](KafkaError error, std::int16_t answer) {
     EXPECT_EQ(answer, code(error));
   };
@@ -131,12 +131,12 @@ TEST_F(Telemetry, WhatCannotBeTakenIsRefused) {
   refused(KafkaError::invalid_request, push(to, "", codec::Codec::none, true));
 }
 
-TEST_F(Telemetry, ABombIsRefusedWithinTheLimit) {
+TEST_F(Telemetry, a_bomb_is_refused_within_the_limit) {
   const std::string bomb(kTelemetryPlainBytesMax + 1, '\0');
   EXPECT_EQ(push(ask(), bomb, codec::Codec::zstd), code(KafkaError::telemetry_too_large));
 }
 
-TEST_F(Telemetry, SubscriptionsAreCheckedAndDescribed) {
+TEST_F(Telemetry, subscriptions_are_checked_and_described) {
   EXPECT_EQ(set("s", "interval.ms", "5"), code(KafkaError::invalid_request));
   EXPECT_NE(message.find("interval.ms"), std::string::npos);
   EXPECT_EQ(set("s", "colour", "red"), code(KafkaError::invalid_request));
@@ -151,7 +151,7 @@ TEST_F(Telemetry, SubscriptionsAreCheckedAndDescribed) {
                                  .configuration_keys = std::nullopt});
     return client.call<wire::DescribeConfigsResponse>(request, 4).results.at(0);
   };
-  EXPECT_TRUE(describe("s").configs.empty());
+  EXPECT_EQ(describe("s").configs.size(), 3u) << "the defaults";
   EXPECT_EQ(set("s", "metrics", "*"), 0);
   const auto found = describe("s");
   EXPECT_EQ(found.error_code, 0);

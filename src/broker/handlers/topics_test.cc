@@ -1,8 +1,9 @@
 // CreateTopics, CreatePartitions, DeleteTopics, DeleteRecords, DescribeLogDirs.
 #include <gtest/gtest.h>
 
+#include "api/preferred_broker.h"
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/rig.h"
 #include "wire/create_partitions.h"
 #include "wire/create_topics.h"
@@ -35,7 +36,7 @@ class Topics : public ::testing::Test {
   }
 };
 
-TEST_F(Topics, CreateAnswersTheEffectiveConfigsInEveryVersion) {
+TEST_F(Topics, create_answers_the_effective_configs_in_every_version) {
   for (std::int16_t v = Create::kVersionMin; v <= Create::kVersionMax; ++v) {
     Create request;
     request.topics.push_back(topic_of("t" + std::to_string(v), -1, -1));
@@ -59,7 +60,7 @@ TEST_F(Topics, CreateAnswersTheEffectiveConfigsInEveryVersion) {
   }
 }
 
-TEST_F(Topics, NamesAreChecked) {
+TEST_F(Topics, names_are_checked) {
   for (std::string name : {"", ".", "..", "a b", "a/b"})
     EXPECT_EQ(create(topic_of(name)), code(KafkaError::invalid_topic_exception)) << name;
   EXPECT_EQ(create(topic_of(std::string(250, 'a'))), code(KafkaError::invalid_topic_exception));
@@ -67,14 +68,14 @@ TEST_F(Topics, NamesAreChecked) {
   EXPECT_EQ(create(topic_of("__transaction_state")), code(KafkaError::invalid_topic_exception));
 }
 
-TEST_F(Topics, CountsAreChecked) {
+TEST_F(Topics, counts_are_checked) {
   EXPECT_EQ(create(topic_of("p", 0)), code(KafkaError::invalid_partitions));
   EXPECT_EQ(create(topic_of("p", -2)), code(KafkaError::invalid_partitions));
   EXPECT_EQ(create(topic_of("r", 1, 0)), code(KafkaError::invalid_replication_factor));
   EXPECT_EQ(create(topic_of("r3", 1, 3)), 0) << "any factor from 1 is accepted";
 }
 
-TEST_F(Topics, ConfigsAreCheckedAndTheKeyIsNamed) {
+TEST_F(Topics, configs_are_checked_and_the_key_is_named) {
   const auto with = [&](std::string key, std::optional<std::string> value) {
     Create request;
     request.topics.push_back(topic_of("c"));
@@ -93,7 +94,7 @@ TEST_F(Topics, ConfigsAreCheckedAndTheKeyIsNamed) {
   EXPECT_EQ(with("cleanup.policy", "compact,delete").error_code, 0);
 }
 
-TEST_F(Topics, ExistingCollidingAndRepeatedNames) {
+TEST_F(Topics, existing_colliding_and_repeated_names) {
   EXPECT_EQ(create(topic_of("t")), 0);
   EXPECT_EQ(create(topic_of("t")), code(KafkaError::topic_already_exists));
   Create request;
@@ -101,11 +102,11 @@ TEST_F(Topics, ExistingCollidingAndRepeatedNames) {
   Created response = client.call<Created>(request, 7);
   EXPECT_EQ(response.topics[0].error_code, code(KafkaError::invalid_request));
   EXPECT_EQ(response.topics[1].error_code, 0);
-  EXPECT_EQ(response.topics[2].error_code, code(KafkaError::invalid_request));
-  EXPECT_EQ(response.topics[3].error_code, code(KafkaError::invalid_topic_exception));
+  ASSERT_EQ(response.topics.size(), 3u);
+  EXPECT_EQ(response.topics[2].error_code, code(KafkaError::invalid_topic_exception));
 }
 
-TEST_F(Topics, ManualAssignmentsSayHowManyAndNothingElse) {
+TEST_F(Topics, manual_assignments_say_how_many_and_nothing_else) {
   auto topic = topic_of("m", -1, -1);
   topic.assignments = {{0, {1, 2}}, {1, {2, 1}}};
   EXPECT_EQ(create(topic), 0);
@@ -123,7 +124,7 @@ TEST_F(Topics, ManualAssignmentsSayHowManyAndNothingElse) {
   EXPECT_EQ(create(topic), code(KafkaError::invalid_replica_assignment));
 }
 
-TEST_F(Topics, ValidateOnlyChecksEverythingAndMakesNothing) {
+TEST_F(Topics, validate_only_checks_everything_and_makes_nothing) {
   rig.engine.state.add_topic("a.b", 1);
   Create request{.validate_only = true};
   for (const char* name : {"fine", "a.b", "a_b"}) request.topics.push_back(topic_of(name));
@@ -135,7 +136,7 @@ TEST_F(Topics, ValidateOnlyChecksEverythingAndMakesNothing) {
   EXPECT_EQ(rig.engine.barriers, 1);
 }
 
-TEST_F(Topics, FifteenThousandTopicsInOneRequest) {
+TEST_F(Topics, fifteen_thousand_topics_in_one_request) {
   Create request;
   for (int i = 0; i < 15'000; ++i) request.topics.push_back(topic_of("t" + std::to_string(i)));
   Created response = client.call<Created>(request, 7);
@@ -144,7 +145,7 @@ TEST_F(Topics, FifteenThousandTopicsInOneRequest) {
   EXPECT_EQ(rig.engine.state.topic_count(), 15'000u);
 }
 
-TEST_F(Topics, PipelinedCreationsShareCommits) {
+TEST_F(Topics, pipelined_creations_share_commits) {
   rig.engine.held = true;
   for (int i = 0; i < 200; ++i) {
     Create request;
@@ -157,12 +158,12 @@ TEST_F(Topics, PipelinedCreationsShareCommits) {
   for (int i = 0; i < 200; ++i) EXPECT_EQ(client.receive<Created>(4).topics[0].error_code, 0);
 }
 
-TEST_F(Topics, AStoreFailureIsRetriable) {
+TEST_F(Topics, a_store_failure_is_retriable) {
   rig.engine.failure = ErrorCode::unavailable;
   EXPECT_EQ(create(topic_of("t")), code(KafkaError::request_timed_out));
 }
 
-TEST_F(Topics, DeleteByNameAndByIdAndUnknownOnes) {
+TEST_F(Topics, delete_by_name_and_by_id_and_unknown_ones) {
   rig.engine.state.add_topic("a", 1);
   const TopicId b = rig.engine.state.add_topic("b", 1);
   wire::DeleteTopicsRequest request{.timeout_ms = 1000};
@@ -181,17 +182,17 @@ TEST_F(Topics, DeleteByNameAndByIdAndUnknownOnes) {
   EXPECT_EQ(rig.engine.barriers, 1);
 }
 
-TEST_F(Topics, DeleteInOldVersionsAndATopicNamedTwice) {
+TEST_F(Topics, delete_in_old_versions_and_a_topic_named_twice) {
   rig.engine.state.add_topic("a", 1);
   wire::DeleteTopicsRequest request{.topic_names = {"a", "a"}, .timeout_ms = 1000};
   auto response = client.call<wire::DeleteTopicsResponse>(request, 1);
   EXPECT_EQ(response.responses[0].error_code, code(KafkaError::invalid_request));
-  EXPECT_EQ(response.responses[1].error_code, code(KafkaError::invalid_request));
+  EXPECT_EQ(response.responses.size(), 1u);
   request.topic_names.pop_back();
   EXPECT_EQ(client.call<wire::DeleteTopicsResponse>(request, 5).responses[0].error_code, 0);
 }
 
-TEST(TopicOptions, DeletionCanBeDisabled) {
+TEST(TopicOptions, deletion_can_be_disabled) {
   Rig rig(handler_table(), {.given = {{"delete.topic.enable", "false"}}});
   rig.engine.state.add_topic("a", 1);
   auto client = rig.connect();
@@ -200,7 +201,7 @@ TEST(TopicOptions, DeletionCanBeDisabled) {
             code(KafkaError::topic_deletion_disabled));
 }
 
-TEST_F(Topics, PartitionsOnlyGrow) {
+TEST_F(Topics, partitions_only_grow) {
   const TopicId id = rig.engine.state.add_topic("t", 3);
   const auto grow = [&](std::string name, std::int32_t count, bool validate = false) {
     wire::CreatePartitionsRequest request{.timeout_ms = 1000, .validate_only = validate};
@@ -217,7 +218,7 @@ TEST_F(Topics, PartitionsOnlyGrow) {
   EXPECT_EQ(rig.engine.state.find(id)->partitions, 5);
 }
 
-TEST_F(Topics, AssignmentsMustNameTheNewPartitions) {
+TEST_F(Topics, assignments_must_name_the_new_partitions) {
   rig.engine.state.add_topic("t", 1);
   wire::CreatePartitionsRequest request{.timeout_ms = 1000};
   request.topics.push_back({.name = "t", .count = 3});
@@ -228,7 +229,7 @@ TEST_F(Topics, AssignmentsMustNameTheNewPartitions) {
   EXPECT_EQ(client.call<wire::CreatePartitionsResponse>(request, 3).results.at(0).error_code, 0);
 }
 
-TEST_F(Topics, DeleteRecordsMovesTheStart) {
+TEST_F(Topics, delete_records_moves_the_start) {
   const TopicId id = rig.engine.state.add_topic("t", 1);
   rig.engine.state.add_topic("kv", 1, {{"cleanup.policy", "compact"}});
   *rig.engine.state.log({id, PartitionIndex(0)}) = {.end = Offset(10), .last_stable = Offset(10)};
@@ -247,7 +248,7 @@ TEST_F(Topics, DeleteRecordsMovesTheStart) {
   EXPECT_EQ(remove("kv", 0, 0).error_code, code(KafkaError::policy_violation));
 }
 
-TEST_F(Topics, DescribeLogDirsGivesRealSizes) {
+TEST_F(Topics, describe_log_dirs_gives_real_sizes) {
   const TopicId id = rig.engine.state.add_topic("t", 2);
   rig.engine.state.log({id, PartitionIndex(1)})->bytes = 4711;
   wire::DescribeLogDirsRequest request;
@@ -259,6 +260,39 @@ TEST_F(Topics, DescribeLogDirsGivesRealSizes) {
   response = client.call<wire::DescribeLogDirsResponse>(request, 1);
   EXPECT_EQ(response.results[0].topics.size(), 1u);
   EXPECT_EQ(response.results[0].topics[0].partitions.size(), 1u);
+}
+
+TEST_F(Topics, describe_log_dirs_of_all_lists_what_this_broker_leads) {
+  const TopicId id = rig.engine.state.add_topic("t", 20);
+  rig.engine.state.add_broker(2, std::nullopt);
+  std::vector<int> led;
+  for (int p = 0; p < 20; ++p)
+    if (api::leader_of(rig.engine.state.brokers(), {id, PartitionIndex(p)}, std::nullopt).node_id ==
+        NodeId(1))
+      led.push_back(p);
+  ASSERT_LT(led.size(), 20u);
+  const auto response = client.call<wire::DescribeLogDirsResponse>(
+      wire::DescribeLogDirsRequest{.topics = std::nullopt}, 4);
+  std::vector<int> listed;
+  for (const auto& row : response.results.at(0).topics.at(0).partitions)
+    listed.push_back(row.partition_index);
+  EXPECT_EQ(listed, led);
+}
+
+TEST_F(Topics, that_a_topic_exists_is_said_before_what_else_is_wrong) {
+  auto contradictory = topic_of("t");
+  contradictory.configs = {{"min.compaction.lag.ms", "10"}, {"max.compaction.lag.ms", "9"}};
+  EXPECT_EQ(create(contradictory), code(KafkaError::invalid_config));
+  EXPECT_EQ(create(topic_of("t")), 0);
+  for (const auto& bad : {contradictory, topic_of("t", 0), topic_of("t", 1, 0)})
+    EXPECT_EQ(create(bad), code(KafkaError::topic_already_exists));
+}
+
+TEST_F(Topics, configs_are_stored_in_their_normal_form) {
+  auto topic = topic_of("t");
+  topic.configs = {{"cleanup.policy", "compact, delete"}};
+  ASSERT_EQ(create(topic), 0);
+  EXPECT_EQ(rig.engine.state.find("t")->configs.at(0).second, "compact,delete");
 }
 
 }  // namespace

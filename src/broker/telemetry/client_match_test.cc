@@ -17,7 +17,7 @@ bool matches(const std::vector<std::string>& patterns) {
   return match && match->matches(kClient);
 }
 
-TEST(ClientMatch, AllRulesMustMatchTheWholeValue) {
+TEST(ClientMatch, all_rules_must_match_the_whole_value) {
   EXPECT_TRUE(matches({}));
   EXPECT_TRUE(matches({"client_id=billing-\\d", "client_software_name=apache.*"}));
   EXPECT_FALSE(matches({"client_id=billing"}));
@@ -26,7 +26,7 @@ TEST(ClientMatch, AllRulesMustMatchTheWholeValue) {
   EXPECT_FALSE(matches({"client_id=a=b"}));
 }
 
-TEST(ClientMatch, WhatIsNoRuleIsRefusedWithKafkasWords) {
+TEST(ClientMatch, what_is_no_rule_is_refused_with_kafkas_words) {
   std::vector<std::string> many(kTelemetryMatchRulesMax + 1, "client_id=a");
   for (const std::vector<std::string>& bad :
        {std::vector<std::string>{"foo"}, {"colour=red"}, {"client_id=("}, {"=x"}, many}) {

@@ -32,11 +32,11 @@ class ClientMetrics final : public MetricsSource {
   ClientMetrics& operator=(const ClientMetrics&) = delete;
 
   enum class Ask : std::uint8_t { accepted, too_early, after_goodbye };
-  /// Notes that a client asks for its subscription. `interval`: what it was told.
+  /// Notes that a client asks for its subscription. `interval` is how often it is told to push.
   Ask ask(Uuid instance, Duration interval, MonoTime now);
   /// Notes that a client pushes; `goodbye` is accepted early, but nothing after it is.
   Ask push(Uuid instance, Duration interval, bool goodbye, MonoTime now);
-  /// What was pushed was not taken: the client may ask again at once.
+  /// Notes that a push was refused, so that the client may ask again at once.
   void refused(Uuid instance);
 
   /// Takes over the numbers of a push that was accepted.
@@ -54,9 +54,9 @@ class ClientMetrics final : public MetricsSource {
     MonoTime used{};
     bool goodbye = false;
     bool forgiven = false;
-    /// Labels of the client itself.
+    /// These labels name the client in each of its series.
     std::string labels;
-    /// By the labels of the series.
+    /// Maps the labels of each series to its value.
     std::map<std::string, double, std::less<>> series;
   };
   Client& client(Uuid instance, Duration interval, MonoTime now);
@@ -69,13 +69,13 @@ class ClientMetrics final : public MetricsSource {
   Counter& dropped_;
   Gauge& known_;
   mutable std::mutex mutex_;
-  /// Least recently used first.
+  /// The client that has been silent longest comes first.
   std::list<Client> clients_;
   std::unordered_map<Uuid, std::list<Client>::iterator> by_instance_;
   std::size_t series_ = 0;
 };
 
-/// As Kafka prints it: base64 for URLs without padding.
+/// Prints an instance id as Kafka does, in base64 for URLs without padding.
 std::string instance_text(Uuid instance);
 
 }  // namespace weir::broker::telemetry

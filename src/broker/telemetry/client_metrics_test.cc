@@ -31,7 +31,7 @@ class ClientMetricsTest : public ::testing::Test {
   MonoTime now{};
 };
 
-TEST_F(ClientMetricsTest, ShowsTheLastGaugeAndTheSumOfDeltas) {
+TEST_F(ClientMetricsTest, shows_the_last_gauge_and_the_sum_of_deltas) {
   push(1, {{"g", {{"topic", "t"}}, 1.5}, {"s", {}, 2, true}});
   push(1, {{"g", {{"topic", "t"}}, 2.5}, {"s", {}, 3, true}});
   EXPECT_TRUE(
@@ -43,7 +43,7 @@ TEST_F(ClientMetricsTest, ShowsTheLastGaugeAndTheSumOfDeltas) {
   EXPECT_TRUE(shows("weir_client_telemetry_pushes_total 2\n"));
 }
 
-TEST_F(ClientMetricsTest, SeriesOfOneClientAreBounded) {
+TEST_F(ClientMetricsTest, series_of_one_client_are_bounded) {
   std::vector<Point> points;
   for (std::size_t i = 0; i < kTelemetrySeriesPerClientMax + 7; ++i)
     points.push_back({"m" + std::to_string(i), {}, 1});
@@ -53,7 +53,7 @@ TEST_F(ClientMetricsTest, SeriesOfOneClientAreBounded) {
   EXPECT_TRUE(shows("weir_client_telemetry_dropped_total 14\n")) << "those that are there stay";
 }
 
-TEST_F(ClientMetricsTest, SilentClientsGiveWay) {
+TEST_F(ClientMetricsTest, silent_clients_give_way) {
   push(1, {{"m", {}, 1}});
   for (int i = 0; i < 3; ++i) push(2, {{"m", {}, 1}});
   EXPECT_EQ(metrics.clients(), 2u);
@@ -62,13 +62,13 @@ TEST_F(ClientMetricsTest, SilentClientsGiveWay) {
   EXPECT_EQ(metrics.push(instance(1), 10s, false, now), Ask::accepted) << "it may come back";
 }
 
-TEST_F(ClientMetricsTest, ClientsAreBounded) {
+TEST_F(ClientMetricsTest, clients_are_bounded) {
   for (std::size_t i = 0; i < kTelemetryClientsMax + 10; ++i)
     EXPECT_EQ(metrics.ask(instance(static_cast<int>(i)), 600s, now), Ask::accepted);
   EXPECT_EQ(metrics.clients(), kTelemetryClientsMax);
 }
 
-TEST_F(ClientMetricsTest, NobodyAsksOrPushesTooOften) {
+TEST_F(ClientMetricsTest, nobody_asks_or_pushes_too_often) {
   EXPECT_EQ(metrics.ask(instance(1), 10s, now), Ask::accepted);
   EXPECT_EQ(metrics.ask(instance(1), 10s, now + 5s), Ask::too_early);
   EXPECT_EQ(metrics.push(instance(1), 10s, false, now + 5s), Ask::accepted) << "the first may";
@@ -79,13 +79,13 @@ TEST_F(ClientMetricsTest, NobodyAsksOrPushesTooOften) {
   EXPECT_EQ(metrics.ask(instance(1), 10s, now + 17s), Ask::too_early);
 }
 
-TEST_F(ClientMetricsTest, AGoodbyeIsTakenEarlyAndIsTheLast) {
+TEST_F(ClientMetricsTest, a_goodbye_is_taken_early_and_is_the_last) {
   EXPECT_EQ(metrics.push(instance(1), 10s, false, now), Ask::accepted);
   EXPECT_EQ(metrics.push(instance(1), 10s, true, now + 1s), Ask::accepted);
   EXPECT_EQ(metrics.push(instance(1), 10s, true, now + 20s), Ask::after_goodbye);
 }
 
-TEST_F(ClientMetricsTest, AnInstanceIsNamedAsKafkaNamesIt) {
+TEST_F(ClientMetricsTest, an_instance_is_named_as_kafka_names_it) {
   Uuid id;
   id.bytes.fill(0xfb);
   EXPECT_EQ(instance_text(id), "-_v7-_v7-_v7-_v7-_v7-w");

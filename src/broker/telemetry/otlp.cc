@@ -15,13 +15,13 @@ enum class Wire : std::uint8_t { varint = 0, fixed64 = 1, bytes = 2, fixed32 = 5
 struct Field {
   std::uint32_t number = 0;
   Wire wire = Wire::varint;
-  /// Of varint and fixed fields.
+  /// Varint and fixed-size fields have their value here.
   std::uint64_t number_value = 0;
-  /// Of a field of bytes: a text or a message inside.
+  /// A length-delimited field holds a text or a nested message.
   Bytes bytes;
 
   bool is(std::uint32_t which, Wire kind) const { return number == which && wire == kind; }
-  /// Cut at the limit, because a name is copied for each of its numbers.
+  /// The text is cut at the limit, because a name is copied for each of its numbers.
   std::string text() const {
     return std::string(as_text(bytes).substr(0, kTelemetryLabelBytesMax));
   }
@@ -32,7 +32,7 @@ class Message {
  public:
   explicit Message(Bytes bytes) : left_(bytes) {}
 
-  /// Nothing at the end; false in `ok` if what follows is no field.
+  /// Returns nothing at the end of the message. A malformed field also clears `ok`.
   std::optional<Field> next() {
     if (left_.empty()) return std::nullopt;
     const std::optional<std::uint64_t> key = varint();
@@ -156,7 +156,7 @@ class Reader {
     for (std::size_t i = first; i < points_.size(); ++i) points_[i].metric = name;
     return good;
   }
-  /// A Gauge, or a Sum with its temporality.
+  /// Reads a Gauge, or a Sum with its temporality.
   bool numbers(Bytes bytes, bool sum) {
     constexpr std::uint64_t kDelta = 1;
     const std::size_t first = points_.size();

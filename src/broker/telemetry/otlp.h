@@ -16,10 +16,10 @@ namespace weir::broker::telemetry {
 
 struct Point {
   std::string metric;
-  /// Of the point itself; those of the resource are what the broker knows of the client anyway.
+  /// Only the point's own attributes are kept; the broker already knows those of the client.
   std::vector<std::pair<std::string, std::string>> attributes;
   double value = 0;
-  /// A growth since the last push, not the whole.
+  /// Whether the value is the increase since the last push instead of a total.
   bool delta = false;
 };
 

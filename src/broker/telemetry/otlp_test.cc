@@ -21,7 +21,7 @@ Result<std::vector<Point>> read(const std::string& message, std::size_t points_m
   return read_metrics(as_bytes(message), points_max);
 }
 
-TEST(Otlp, GaugesAndSumsWithTheirAttributesAreRead) {
+TEST(Otlp, gauges_and_sums_with_their_attributes_are_read) {
   const std::string message =
       metrics_data(metric("a.b.rate", 1.5, attribute("topic", "t")) + metric("a.total", -2)) +
       metrics_data(testing::sum("c.total", 7, true) + testing::sum("d.total", 8, false));
@@ -38,7 +38,7 @@ TEST(Otlp, GaugesAndSumsWithTheirAttributesAreRead) {
   EXPECT_EQ((*points)[3].value, 8);
 }
 
-TEST(Otlp, UnknownFieldsAndKindsArePassedOver) {
+TEST(Otlp, unknown_fields_and_kinds_are_passed_over) {
   // A histogram (9), a field of the future (77), a 32-bit field (78).
   const std::string odd = bytes_field(2, bytes_field(1, "h") + bytes_field(9, "\x0a\x02zz")) +
                           varint_field(77, 300) + std::string("\xf5\x04\0\0\0\0", 6);
@@ -48,7 +48,7 @@ TEST(Otlp, UnknownFieldsAndKindsArePassedOver) {
   EXPECT_EQ((*points)[0].metric, "m");
 }
 
-TEST(Otlp, LongTextsAreCut) {
+TEST(Otlp, long_texts_are_cut) {
   const std::string text(1'000'000, 'x');
   const auto points = read(metrics_data(metric(text, 1, attribute(text, text))));
   ASSERT_TRUE(points);
@@ -57,20 +57,20 @@ TEST(Otlp, LongTextsAreCut) {
   EXPECT_EQ((*points)[0].attributes[0].second.size(), kTelemetryLabelBytesMax);
 }
 
-TEST(Otlp, NothingIsAnEmptyMessage) {
+TEST(Otlp, nothing_is_an_empty_message) {
   const auto points = read("");
   ASSERT_TRUE(points);
   EXPECT_TRUE(points->empty());
 }
 
-TEST(Otlp, TooManyNumbersAreRefused) {
+TEST(Otlp, too_many_numbers_are_refused) {
   std::string metrics;
   for (int i = 0; i < 11; ++i) metrics += metric("m", i);
   EXPECT_TRUE(read(metrics_data(metrics), 11));
   EXPECT_EQ(read(metrics_data(metrics), 10).error().code, ErrorCode::too_large);
 }
 
-TEST(Otlp, EveryCutAndEveryDamagedByteIsAnErrorOrAMessage) {
+TEST(Otlp, every_cut_and_every_damaged_byte_is_an_error_or_a_message) {
   const std::string message = metrics_data(metric("name", 1.5, attribute("key", "value")));
   std::size_t refused = 0;
   for (std::size_t cut = 1; cut < message.size(); ++cut)
@@ -87,7 +87,7 @@ TEST(Otlp, EveryCutAndEveryDamagedByteIsAnErrorOrAMessage) {
   }
 }
 
-TEST(Otlp, EndlessNumbersAreRefused) {
+TEST(Otlp, endless_numbers_are_refused) {
   for (const std::string& bad : {std::string(20, '\xff'), std::string("\x0a\xff\xff\xff\xff\x7f"),
                                  std::string("\0\0", 2), std::string("\x0b"), std::string("\x09")})
     EXPECT_EQ(read(bad).error().code, ErrorCode::corrupt) << to_hex(as_bytes(bad));

@@ -11,32 +11,30 @@ namespace {
 
 /// The configured value, or the default. A stored value that does not hold (another version wrote
 /// it) counts as unset.
-std::string value_of(const state::ConfigMap& configs, std::string_view name) {
+std::string value_of(const api::ConfigMap& configs, std::string_view name) {
   const config::ConfigDef* def = config::find_def(config::client_metrics_defs(), name);
   ENSURE(def != nullptr);
-  const std::string* value = state::find_config(configs, name);
+  const std::string* value = api::find_config(configs, name);
   if (value && config::value_problem(*def, *value).empty()) return *value;
   return def->default_value;
 }
 
 }  // namespace
 
-void Subscriptions::parse(const state::Catalog& catalog) {
+void Subscriptions::parse(const api::Catalog& catalog) {
   items_.clear();
-  catalog.visit_resources(state::ResourceType::client_metrics,
-                          [&](const std::string&, const state::ConfigMap& configs) {
-                            Result<ClientMatch> match =
-                                ClientMatch::parse(config::split_list(value_of(configs, "match")));
-                            if (!match) return;
-                            const auto interval_ms =
-                                config::parse_integer(value_of(configs, "interval.ms"));
-                            items_.push_back({std::move(*match), interval_ms.value_or(0) * 1ms,
-                                              config::split_list(value_of(configs, "metrics"))});
-                          });
+  catalog.visit_resources(api::ConfigResource::client_metrics, [&](const std::string&,
+                                                                   const api::ConfigMap& configs) {
+    Result<ClientMatch> match = ClientMatch::parse(config::split_list(value_of(configs, "match")));
+    if (!match) return;
+    const auto interval_ms = config::parse_integer(value_of(configs, "interval.ms"));
+    items_.push_back({std::move(*match), interval_ms.value_or(0) * 1ms,
+                      config::split_list(value_of(configs, "metrics"))});
+  });
   version_ = catalog.resources_version();
 }
 
-Subscription Subscriptions::of(const state::Catalog& catalog, Uuid instance,
+Subscription Subscriptions::of(const api::Catalog& catalog, Uuid instance,
                                const ClientTraits& client) {
   if (version_ != catalog.resources_version()) parse(catalog);
   const std::string fallback(value_of({}, "interval.ms"));

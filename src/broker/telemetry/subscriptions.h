@@ -3,29 +3,30 @@
 // Every broker computes the same answer from the same state, so a client may ask one broker and
 // push to another. The number of a subscription changes when its content does; a client that pushes
 // under an old one is told to ask again. Used on the engine's loop.
+// Tests: broker/handlers/telemetry_test.cc.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/ids.h"
 #include "base/time.h"
 #include "broker/telemetry/client_match.h"
-#include "state/catalog.h"
 
 namespace weir::broker::telemetry {
 
 struct Subscription {
   std::int32_t id = 0;
   Duration interval;
-  /// Prefixes of metric names; "*" alone for all, empty for none.
+  /// The client sends the metrics whose names have these prefixes; "*" alone stands for all.
   std::vector<std::string> metrics;
 };
 
 class Subscriptions {
  public:
-  Subscription of(const state::Catalog& catalog, Uuid instance, const ClientTraits& client);
+  Subscription of(const api::Catalog& catalog, Uuid instance, const ClientTraits& client);
 
  private:
   struct Item {
@@ -33,7 +34,7 @@ class Subscriptions {
     Duration interval;
     std::vector<std::string> metrics;
   };
-  void parse(const state::Catalog& catalog);
+  void parse(const api::Catalog& catalog);
 
   std::int32_t version_ = -1;
   std::vector<Item> items_;

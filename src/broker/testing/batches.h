@@ -12,7 +12,7 @@ namespace weir::broker::testing {
 struct BatchSpec {
   int records = 1;
   std::size_t value_bytes = 10;
-  /// Milliseconds; -1 = none.
+  /// The timestamp is in milliseconds; -1 means none.
   std::int64_t timestamp = 1'000;
   bool keys = true;
   codec::Codec codec = codec::Codec::none;

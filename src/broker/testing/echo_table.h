@@ -1,7 +1,7 @@
 // A handler table whose requests do as they are told: wait so many milliseconds, answer a number.
 //
 // Keys stand for orders: 3 reads, 0 appends, 19 and 20 write. The body of a request is two int32:
-// the wait and the number. What happened is noted in the broker's FakeEngine by way of `events`.
+// the wait and the number.
 #pragma once
 
 #include <string>
@@ -16,10 +16,10 @@ inline constexpr std::int16_t kRead = 3;
 inline constexpr std::int16_t kAppend = 0;
 inline constexpr std::int16_t kWrite = 19;
 inline constexpr std::int16_t kOtherWrite = 20;
-/// Of each key, as the echo requests use it; none has a flexible header.
+/// All echo requests use this version, in which none of the APIs has a flexible header.
 inline constexpr std::int16_t kEchoVersion = 3;
 
-/// "begin 7", "end 7": by test, through the logger, so that no global is needed.
+/// Logs when each request begins and ends, so that a test can check their order.
 inline rt::Task<Reply> echo(Broker& broker, RequestContext& context, SharedBytes body) {
   serial::Reader reader(std::move(body));
   const std::int32_t wait_ms = reader.int32("wait");
@@ -30,12 +30,11 @@ inline rt::Task<Reply> echo(Broker& broker, RequestContext& context, SharedBytes
   const MonoTime until = context.connection.lane->now() + std::min(wait_ms, 60000) * 1ms;
   if (wait_ms > 0) co_await rt::sleep_until(*context.connection.lane, until);
   broker.log().debug("end", {{"n", number}});
-  if (context.api_key == kAppend) context.connection.produce_order.leave(context.ticket);
   if (number < 0) co_return Reply::silent();
   serial::Writer writer;
   auto frame = begin_response(writer, context);
   writer.int32(number);
-  co_return end_response(writer, std::move(frame), context);
+  co_return end_response(writer, std::move(frame));
 }
 
 inline Reply refuse_versions(const HandlerTable&, const RequestContext&) {
@@ -46,7 +45,7 @@ inline const HandlerTable& echo_table() {
   static constexpr HandlerRow kRows[] = {
       {kAppend, Order::appends, echo},
       {kRead, Order::reads, echo},
-      {kWrite, Order::writes, echo},
+      {kWrite, Order::pipelined_writes, echo},
       {kOtherWrite, Order::writes, echo},
   };
   static constexpr HandlerTable kTable{.rows = kRows, .refuse_api_versions = refuse_versions};

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "api/engine.h"
@@ -15,9 +16,9 @@
 
 namespace weir::broker::testing {
 
-class FakeEngine final : public engine::Engine {
+class FakeEngine final : public api::Engine {
  public:
-  using PartitionRef = state::PartitionRef;
+  using PartitionRef = api::PartitionRef;
   explicit FakeEngine(rt::Loop& loop) : loop_(loop), changed_(loop), gate_(loop) {}
 
   FakeCatalog state;
@@ -27,48 +28,63 @@ class FakeEngine final : public engine::Engine {
     held = false;
     gate_.notify_all();
   }
-  /// Every call fails so while set.
+  /// While this is set, every call fails with it.
   std::optional<ErrorCode> failure;
-  /// Asked before an append.
-  std::function<state::Refusal(const engine::ProduceItem&)> refuse_produce;
+  /// This is asked before each append and may refuse it.
+  std::function<api::Refusal(const api::ProduceItem&)> refuse_produce;
   /// Runs before each alter_configs is judged, to lose a race.
   std::function<void()> before_alter;
   std::vector<PartitionRef> appended;
   int barriers = 0;
+  std::vector<api::NamedTopic> last_barrier_about;
+  /// Stands for what another broker has committed: the next barrier runs it.
+  std::function<void()> unseen_change;
   int produce_calls = 0;
   std::size_t parked = 0;
   FeatureLevel level{1};
 
   rt::Loop& loop() override { return loop_; }
-  const state::Catalog& catalog() const override { return state; }
-  /// Where a test is about groups.
-  engine::GroupApi* group_api = nullptr;
-  engine::GroupApi& groups() override {
+  const api::Catalog& catalog() const override { return state; }
+  /// A test about groups supplies their implementation.
+  api::GroupApi* group_api = nullptr;
+  api::GroupApi& groups() override {
     ENSURE(group_api != nullptr);
     return *group_api;
   }
-  engine::ConsumerGroupApi* consumer_group_api = nullptr;
-  engine::ConsumerGroupApi& consumer_groups() override {
+  api::OffsetApi* offset_api = nullptr;
+  api::OffsetApi& offsets() override {
+    ENSURE(offset_api != nullptr);
+    return *offset_api;
+  }
+  api::GroupDirectoryApi* group_directory_api = nullptr;
+  api::GroupDirectoryApi& group_directory() override {
+    ENSURE(group_directory_api != nullptr);
+    return *group_directory_api;
+  }
+  api::ConsumerGroupApi* consumer_group_api = nullptr;
+  api::ConsumerGroupApi& consumer_groups() override {
     ENSURE(consumer_group_api != nullptr);
     return *consumer_group_api;
   }
-  engine::Status status() const override {
-    return {
-        .folded = Position(41), .feature_level = level, .ready = true, .parked_fetches = parked};
-  }
+  api::Status status() const override { return {{"parked_fetches", parked}}; }
+  std::optional<std::string> not_ready_reason() const override { return std::nullopt; }
+  Position folded() const override { return Position(41); }
+  FeatureLevel feature_level() const override { return level; }
   NodeId node_id() const override { return NodeId(1); }
 
-  rt::Task<Result<void>> barrier(MonoTime) override {
+  rt::Task<Result<void>> barrier(MonoTime, std::vector<api::NamedTopic> about) override {
     ++barriers;
+    last_barrier_about = std::move(about);
     co_await rt::yield(loop_);
+    if (unseen_change) std::exchange(unseen_change, nullptr)();
     if (failure) co_return fail(*failure, "told to fail");
     co_return Result<void>();
   }
 
-  rt::Task<std::vector<engine::ProduceOutcome>> produce(std::vector<engine::ProduceItem> items,
-                                                        MonoTime deadline) override {
+  rt::Task<std::vector<api::ProduceOutcome>> produce(std::vector<api::ProduceItem> items,
+                                                     MonoTime deadline) override {
     ++produce_calls;
-    std::vector<engine::ProduceOutcome> out(items.size());
+    std::vector<api::ProduceOutcome> out(items.size());
     for (std::size_t i = 0; i < items.size(); ++i) out[i] = append(items[i]);
     if (!co_await pass_gate(deadline)) {
       for (auto& o : out) o = {{.failure = Error{ErrorCode::timed_out, "held"}}};
@@ -78,14 +94,14 @@ class FakeEngine final : public engine::Engine {
     co_return out;
   }
 
-  rt::Task<std::vector<engine::FetchedPartition>> fetch(std::vector<engine::FetchItem> items,
-                                                        engine::FetchOptions options,
-                                                        const bool* cancelled) override {
+  rt::Task<std::vector<api::FetchedPartition>> fetch(std::vector<api::FetchItem> items,
+                                                     api::FetchOptions options,
+                                                     const bool* cancelled) override {
     for (;;) {
-      std::vector<engine::FetchedPartition> out;
+      std::vector<api::FetchedPartition> out;
       std::size_t bytes = 0;
       bool error = false;
-      for (const engine::FetchItem& item : items) {
+      for (const api::FetchItem& item : items) {
         out.push_back(read(item, options, bytes));
         bytes += out.back().records.size();
         error |= !out.back().ok();
@@ -100,9 +116,9 @@ class FakeEngine final : public engine::Engine {
   }
   void wake_parked() override { changed_.notify_all(); }
 
-  rt::Task<std::vector<engine::TimestampAnswer>> find_timestamps(
-      std::vector<engine::TimestampQuery> queries, MonoTime) override {
-    std::vector<engine::TimestampAnswer> out(queries.size());
+  rt::Task<std::vector<api::TimestampAnswer>> find_timestamps(
+      std::vector<api::TimestampQuery> queries, MonoTime) override {
+    std::vector<api::TimestampAnswer> out(queries.size());
     for (std::size_t i = 0; i < queries.size(); ++i) {
       if (failure) {
         out[i].failure = Error{*failure, "told to fail"};
@@ -110,7 +126,7 @@ class FakeEngine final : public engine::Engine {
       }
       std::int64_t best = -1;
       for (const Batch& b : logs_[queries[i].at]) {
-        const bool max = queries[i].timestamp_ms == engine::kQueryMaxTimestamp;
+        const bool max = queries[i].timestamp_ms == api::kQueryMaxTimestamp;
         if (max ? b.max_timestamp <= best : b.max_timestamp < queries[i].timestamp_ms) continue;
         best = b.max_timestamp;
         out[i].offset = Offset(b.base);
@@ -121,14 +137,14 @@ class FakeEngine final : public engine::Engine {
     co_return out;
   }
 
-  rt::Task<std::vector<engine::CreateTopicOutcome>> create_topics(
-      std::vector<engine::NewTopic> topics, MonoTime deadline) override {
-    std::vector<engine::CreateTopicOutcome> out(topics.size());
+  rt::Task<std::vector<api::CreateTopicOutcome>> create_topics(std::vector<api::NewTopic> topics,
+                                                               MonoTime deadline) override {
+    std::vector<api::CreateTopicOutcome> out(topics.size());
     for (std::size_t i = 0; i < topics.size(); ++i) {
       if (failure) {
         out[i].failure = Error{*failure, "told to fail"};
       } else if (state.find(topics[i].name)) {
-        out[i].refusal = state::Refusal::topic_exists;
+        out[i].refusal = api::Refusal::topic_exists;
       } else {
         out[i].id = state.add_topic(topics[i].name, topics[i].partitions, topics[i].configs);
         state.find(topics[i].name)->replication_factor = topics[i].replication_factor;
@@ -137,43 +153,43 @@ class FakeEngine final : public engine::Engine {
     co_await pass_gate(deadline);
     co_return out;
   }
-  rt::Task<std::vector<engine::Outcome>> delete_topics(std::vector<TopicId> topics,
-                                                       MonoTime) override {
-    std::vector<engine::Outcome> out(topics.size());
+  rt::Task<std::vector<api::Outcome>> delete_topics(std::vector<TopicId> topics,
+                                                    MonoTime) override {
+    std::vector<api::Outcome> out(topics.size());
     for (std::size_t i = 0; i < topics.size(); ++i) {
       if (state.find(topics[i]))
         state.remove_topic(topics[i]);
       else
-        out[i].refusal = state::Refusal::unknown_topic;
+        out[i].refusal = api::Refusal::unknown_topic;
     }
     co_await rt::yield(loop_);
     co_return out;
   }
-  rt::Task<std::vector<engine::Outcome>> create_partitions(std::vector<engine::GrowTopic> topics,
-                                                           MonoTime) override {
-    std::vector<engine::Outcome> out(topics.size());
+  rt::Task<std::vector<api::Outcome>> create_partitions(std::vector<api::GrowTopic> topics,
+                                                        MonoTime) override {
+    std::vector<api::Outcome> out(topics.size());
     for (std::size_t i = 0; i < topics.size(); ++i) state.grow(topics[i].id, topics[i].partitions);
     co_await rt::yield(loop_);
     co_return out;
   }
-  rt::Task<std::vector<engine::Outcome>> alter_configs(std::vector<engine::AlterConfig> changes,
-                                                       MonoTime) override {
-    std::vector<engine::Outcome> out;
-    for (const engine::AlterConfig& change : changes) {
+  rt::Task<std::vector<api::Outcome>> alter_configs(std::vector<api::AlterConfig> changes,
+                                                    MonoTime) override {
+    std::vector<api::Outcome> out;
+    for (const api::AlterConfig& change : changes) {
       if (before_alter) before_alter();
       out.push_back(alter(change));
     }
     co_await rt::yield(loop_);
     co_return out;
   }
-  rt::Task<std::vector<engine::DeleteRecordsOutcome>> delete_records(
-      std::vector<engine::DeleteRecordsItem> items, MonoTime) override {
-    std::vector<engine::DeleteRecordsOutcome> out(items.size());
+  rt::Task<std::vector<api::DeleteRecordsOutcome>> delete_records(
+      std::vector<api::DeleteRecordsItem> items, MonoTime) override {
+    std::vector<api::DeleteRecordsOutcome> out(items.size());
     for (std::size_t i = 0; i < items.size(); ++i) {
-      state::PartitionInfo* log = state.log(items[i].at);
+      api::PartitionInfo* log = state.log(items[i].at);
       Offset before = items[i].before.value == -1 ? log->end : items[i].before;
       if (before > log->end) {
-        out[i].refusal = state::Refusal::offset_out_of_range;
+        out[i].refusal = api::Refusal::offset_out_of_range;
         continue;
       }
       log->start = std::max(log->start, before);
@@ -182,17 +198,17 @@ class FakeEngine final : public engine::Engine {
     co_await rt::yield(loop_);
     co_return out;
   }
-  rt::Task<engine::Outcome> raise_feature_level(FeatureLevel asked, MonoTime) override {
+  rt::Task<api::Outcome> raise_feature_level(FeatureLevel asked, MonoTime) override {
     co_await rt::yield(loop_);
-    if (failure) co_return engine::Outcome{.failure = Error{*failure, "told to fail"}};
+    if (failure) co_return api::Outcome{.failure = Error{*failure, "told to fail"}};
     level = asked;
-    co_return engine::Outcome{};
+    co_return api::Outcome{};
   }
-  rt::Task<engine::Outcome> expire_broker(NodeId node, MonoTime) override {
+  rt::Task<api::Outcome> expire_broker(NodeId node, MonoTime) override {
     co_await rt::yield(loop_);
-    if (failure) co_return engine::Outcome{.failure = Error{*failure, "told to fail"}};
-    co_return engine::Outcome{.refusal = state.remove_broker(node) ? state::Refusal::none
-                                                                   : state::Refusal::not_found};
+    if (failure) co_return api::Outcome{.failure = Error{*failure, "told to fail"}};
+    co_return api::Outcome{.refusal = state.remove_broker(node) ? api::Refusal::none
+                                                                : api::Refusal::not_found};
   }
   rt::Task<Result<ProducerId>> new_producer_id(MonoTime) override {
     co_await rt::yield(loop_);
@@ -213,13 +229,13 @@ class FakeEngine final : public engine::Engine {
     co_return !held;
   }
 
-  engine::ProduceOutcome append(const engine::ProduceItem& item) {
+  api::ProduceOutcome append(const api::ProduceItem& item) {
     if (failure) return {{.failure = Error{*failure, "told to fail"}}};
-    state::PartitionInfo* log = state.log(item.at);
-    if (!log) return {{.refusal = state::Refusal::unknown_topic}};
+    api::PartitionInfo* log = state.log(item.at);
+    if (!log) return {{.refusal = api::Refusal::unknown_topic}};
     if (refuse_produce) {
-      state::Refusal refusal = refuse_produce(item);
-      if (refusal != state::Refusal::none) return {{.refusal = refusal}, Offset(-1), log->start};
+      api::Refusal refusal = refuse_produce(item);
+      if (refusal != api::Refusal::none) return {{.refusal = refusal}, Offset(-1), log->start};
     }
     SharedBytes copy = SharedBytes::copy_of(item.batch.view());
     const std::uint64_t wire = std::byteswap(static_cast<std::uint64_t>(log->end.value));
@@ -233,21 +249,21 @@ class FakeEngine final : public engine::Engine {
     return {{}, base, log->start};
   }
 
-  engine::FetchedPartition read(const engine::FetchItem& item, const engine::FetchOptions& options,
-                                std::size_t so_far) {
-    engine::FetchedPartition out;
+  api::FetchedPartition read(const api::FetchItem& item, const api::FetchOptions& options,
+                             std::size_t so_far) {
+    api::FetchedPartition out;
     if (failure) {
       out.failure = Error{*failure, "told to fail"};
       return out;
     }
-    const state::PartitionInfo* log = state.log(item.at);
+    const api::PartitionInfo* log = state.log(item.at);
     if (!log) {
-      out.refusal = state::Refusal::unknown_topic;
+      out.refusal = api::Refusal::unknown_topic;
       return out;
     }
     out.info = *log;
     if (item.offset < log->start || item.offset > log->end) {
-      out.refusal = state::Refusal::offset_out_of_range;
+      out.refusal = api::Refusal::offset_out_of_range;
       return out;
     }
     for (const Batch& batch : logs_[item.at]) {
@@ -260,30 +276,30 @@ class FakeEngine final : public engine::Engine {
     return out;
   }
 
-  engine::Outcome alter(const engine::AlterConfig& change) {
+  api::Outcome alter(const api::AlterConfig& change) {
     if (failure) return {.failure = Error{*failure, "told to fail"}};
-    if (change.resource == engine::ConfigResource::topic) {
-      state::TopicInfo* topic = state.find(change.name);
-      if (!topic) return {.refusal = state::Refusal::unknown_topic};
+    if (change.resource == api::ConfigResource::topic) {
+      api::TopicInfo* topic = state.find(change.name);
+      if (!topic) return {.refusal = api::Refusal::unknown_topic};
       if (change.guard_version != -1 && change.guard_version != topic->config_version)
-        return {.refusal = state::Refusal::guard_mismatch};
+        return {.refusal = api::Refusal::guard_mismatch};
       for (const auto& [key, value] : change.changes)
         FakeCatalog::change(topic->configs, key, value);
       ++topic->config_version;
       return {};
     }
-    if (change.resource != engine::ConfigResource::broker) {
-      const auto type = static_cast<state::ResourceType>(change.resource);
+    if (change.resource != api::ConfigResource::broker) {
+      const auto type = change.resource;
       if (change.guard_version != -1 &&
           change.guard_version != state.resource_config_version(type, change.name))
-        return {.refusal = state::Refusal::guard_mismatch};
+        return {.refusal = api::Refusal::guard_mismatch};
       for (const auto& [key, value] : change.changes)
         state.change_resource(type, change.name, key, value);
       return {};
     }
     const NodeId node(change.name.empty() ? -1 : std::stoi(change.name));
     if (change.guard_version != -1 && change.guard_version != state.broker_config_version(node))
-      return {.refusal = state::Refusal::guard_mismatch};
+      return {.refusal = api::Refusal::guard_mismatch};
     for (const auto& [key, value] : change.changes) state.change_broker_config(node, key, value);
     return {};
   }

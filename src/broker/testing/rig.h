@@ -41,12 +41,14 @@ class RecordingLogger final : public Logger {
 };
 
 struct RigOptions {
-  /// 0: one loop for all. Else that many lanes beside the engine's loop.
+  /// This many lanes run beside the engine's loop; with 0, one loop does everything.
   int lanes = 0;
   std::size_t memory = std::size_t{512} << 20;
   config::StaticValues given;
-  /// Another engine than the fake one; it lives on the broker's node and outlives the rig.
-  std::function<engine::Engine&(rt::sim::SimNode&)> make_engine;
+  /// Replaces the fake engine by one that lives on the broker's node and outlives the rig.
+  std::function<api::Engine&(rt::sim::SimNode&)> make_engine;
+  std::uint64_t seed = 1;
+  const Authorizer* authorizer = nullptr;
 };
 
 class Rig;
@@ -59,7 +61,7 @@ class RawClient {
   RawClient(RawClient&& other) = default;
 
   void send(std::string_view bytes);
-  /// Header and body of a request, with its length word.
+  /// Sends a request as a whole frame and returns its correlation id.
   template <class Request>
   std::int32_t send(const Request& request, std::int16_t version);
   /// The next response frame without its length; nothing if the connection ends first or nothing
@@ -109,7 +111,7 @@ class Rig {
   }
   void drain(Duration limit = 10s);
 
-  rt::sim::SimWorld world{1};
+  rt::sim::SimWorld world;
   rt::sim::SimNode& node;
   RecordingLogger log;
   Metrics metrics;

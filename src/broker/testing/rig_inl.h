@@ -6,7 +6,8 @@
 namespace weir::broker::testing {
 
 inline Rig::Rig(const HandlerTable& table, RigOptions options)
-    : node(world.start_node({.host = "broker"})),
+    : world(options.seed),
+      node(world.start_node({.host = "broker"})),
       given(std::move(options.given)),
       engine(node.loop()),
       memory(options.memory, node.loop()),
@@ -16,7 +17,8 @@ inline Rig::Rig(const HandlerTable& table, RigOptions options)
               .memory = memory,
               .metrics = metrics,
               .log = log,
-              .given = given},
+              .given = given,
+              .authorizer = options.authorizer},
              table) {
   std::vector<rt::Loop*> lanes;
   for (int i = 0; i < options.lanes; ++i) lanes.push_back(&node.make_loop());

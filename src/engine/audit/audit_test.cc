@@ -175,7 +175,7 @@ TEST_F(AuditTest, finds_a_segment_that_was_cut) {
 
 TEST_F(AuditTest, finds_a_segment_exchanged_for_another) {
   std::vector<std::string> segments = names(ObjectKind::segment);
-  // Of partition 0 and of partition 1: the same layout.
+  // The segments of partitions 0 and 1 have the same layout.
   std::string other;
   for (const std::string& name : segments)
     if (references_.segments[name].spans[0].at.partition !=

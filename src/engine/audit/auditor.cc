@@ -1,21 +1,20 @@
 #include "engine/audit/auditor.h"
 
-#include "engine/segment/segment.h"
-#include "state/entry.h"
+#include "engine/jobs/destruction_guard.h"
 
 namespace weir::engine::audit {
 
 namespace {
 
-std::string entry_name(const commitlog::CommitLog& log, Position at) {
-  return log.describe() + " position " + std::to_string(at.value);
-}
-
 Finding missing(const std::string& name, const state::State& state, const UsedObject& used) {
   const SpanUse& first = used.spans.front();
-  return {FindingKind::missing_object, name, describe(state, first.at), first.base,
-          name + " is missing though the log names it for " + describe(state, used.spans) +
-              "; restore it from a copy of the store, else these records are lost"};
+  return {.kind = FindingKind::missing_object,
+          .object = name,
+          .region = describe(state, first.at),
+          .offset = first.base,
+          .sentence = name + " is missing though the log names it for " +
+                      describe(state, used.spans) +
+                      "; restore it from a copy of the store, else these records are lost"};
 }
 
 }  // namespace
@@ -27,11 +26,13 @@ rt::Task<Result<AuditReport>> Auditor::run() {
   WEIR_CO_TRY(co_await walk_.run(inventory_));
   if (walk_.complete()) {
     references_ = references_of(walk_.state());
+    // The horizon must be as old as the references: a later one has passed segments that they lack.
+    const Position horizon = walk_.state().horizon();
     check_state(walk_.state(), references_, report_.findings);
     WEIR_CO_TRY(co_await check_segments());
     WEIR_CO_TRY(co_await check_inlines());
-    WEIR_CO_TRY(co_await judge_missing());
-    judge_unreferenced();
+    WEIR_CO_TRY(co_await report_missing());
+    WEIR_CO_TRY(co_await report_unreferenced(horizon));
   }
   report_.complete = walk_.complete();
   report_.floor = walk_.floor();
@@ -59,55 +60,54 @@ rt::Task<Result<void>> Auditor::check_one_segment(const std::string& name, const
     } else if (!head) {
       co_return with_context(head.error(), name);
     } else if (head->size != used.object.bytes) {
-      report_.findings.push_back({FindingKind::wrong_size,
-                                  name,
-                                  {},
-                                  used.spans.front().base,
-                                  name + " has " + std::to_string(head->size) +
-                                      " bytes instead of the " + std::to_string(used.object.bytes) +
-                                      " that were committed"});
+      report_.findings.push_back(
+          {.kind = FindingKind::wrong_size,
+           .object = name,
+           .offset = used.spans.front().base,
+           .sentence = name + " has " + std::to_string(head->size) + " bytes instead of the " +
+                       std::to_string(used.object.bytes) + " that were committed"});
     }
     co_return Result<void>{};
   }
-  auto bytes = co_await parts_.store.get(name);
+  auto bytes = co_await loader_.read_whole(used.object);
   if (!bytes && bytes.error().is(ErrorCode::not_found)) {
     missing_segments_.push_back(name);
     co_return Result<void>{};
   }
   if (!bytes) co_return with_context(bytes.error(), name);
-  check_segment(name, bytes->view(), {walk_.state(), &used}, report_.findings, report_.checked);
+  check_segment(name, *bytes, {walk_.state(), &used}, report_.findings, report_.checked);
   co_return Result<void>{};
 }
 
 rt::Task<Result<void>> Auditor::check_inlines() {
   if (!options_.read_data) co_return Result<void>{};  // The walk has seen that they are there.
   for (const auto& [position, used] : references_.inlines) {
-    auto entry = co_await parts_.log.read(position);
-    bool gone = entry ? !entry->has_value() : entry.error().is(ErrorCode::precondition);
-    if (gone) {
+    const std::string name = loader_.name_of(used.object);
+    const auto entry = co_await loader_.read_entry(position);
+    if (!entry) co_return with_context(entry.error(), name);
+    if (entry->is_gone()) {
       missing_entries_.push_back(position);
       continue;
     }
-    std::string name = entry_name(parts_.log, position);
-    if (!entry && !entry.error().is(ErrorCode::corrupt))
-      co_return with_context(entry.error(), name);
-    auto view = entry ? state::decode_entry(**entry) : std::unexpected(entry.error());
+    const Result<state::EntryView>& view = entry->view;
     if (view) {
       check_inline(name, *view, {walk_.state(), &used}, report_.findings, report_.checked);
       continue;
     }
     report_.findings.push_back(
-        {FindingKind::damaged_region, name, describe(walk_.state(), used.spans.front().at),
-         used.spans.front().base,
-         name + " is damaged (" + view.error().message +
-             ") and holds records inline: " + describe(walk_.state(), used.spans)});
+        {.kind = FindingKind::damaged_region,
+         .object = name,
+         .region = describe(walk_.state(), used.spans.front().at),
+         .offset = used.spans.front().base,
+         .sentence = name + " is damaged (" + view.error().message +
+                     ") and holds records inline: " + describe(walk_.state(), used.spans)});
   }
   co_return Result<void>{};
 }
 
 /// What was not there may have been replaced while we read: only what the newest state still names
 /// is missing.
-rt::Task<Result<void>> Auditor::judge_missing() {
+rt::Task<Result<void>> Auditor::report_missing() {
   if (missing_segments_.empty() && missing_entries_.empty()) co_return Result<void>{};
   WEIR_CO_TRY(co_await walk_.catch_up());
   References now = references_of(walk_.state());
@@ -117,20 +117,23 @@ rt::Task<Result<void>> Auditor::judge_missing() {
   for (Position position : missing_entries_)
     if (auto used = now.inlines.find(position); used != now.inlines.end())
       report_.findings.push_back(
-          missing(entry_name(parts_.log, position), walk_.state(), used->second));
+          missing(loader_.name_of(used->second.object), walk_.state(), used->second));
   co_return Result<void>{};
 }
 
-void Auditor::judge_unreferenced() {
-  Position horizon = walk_.state().horizon();
+rt::Task<Result<void>> Auditor::report_unreferenced(Position horizon) {
+  std::vector<std::string> gone;
   for (const auto& [name, object] : inventory_.objects) {
-    if (object.identity.kind == ObjectKind::foreign) {
+    if (name == kDeletionStoppedName) {
+      report_.findings.push_back({.kind = FindingKind::deletion_stopped,
+                                  .object = name,
+                                  .sentence = name + ": " + std::string(kDeletionStoppedRemedy)});
+    } else if (object.identity.kind == ObjectKind::foreign) {
       report_.findings.push_back(
-          {FindingKind::foreign_object,
-           name,
-           {},
-           {},
-           name +
+          {.kind = FindingKind::foreign_object,
+           .object = name,
+           .sentence =
+               name +
                " has a name that weir does not give; nothing reads or removes it. Move it out of "
                "the store if it is not needed there"});
     } else if (object.identity.kind == ObjectKind::segment && !references_.knows(name)) {
@@ -138,12 +141,19 @@ void Auditor::judge_unreferenced() {
         ++report_.maybe_in_flight;
         continue;
       }
+      // Brokers may have deleted and forgotten it since the listing.
+      auto head = co_await parts_.store.head(name);
+      if (!head && !head.error().is(ErrorCode::not_found))
+        co_return with_context(head.error(), name);
+      if (!head) {
+        gone.push_back(name);
+        continue;
+      }
       report_.findings.push_back(
-          {FindingKind::orphan,
-           name,
-           {},
-           {},
-           name + " (" + std::to_string(object.bytes) +
+          {.kind = FindingKind::orphan,
+           .object = name,
+           .sentence =
+               name + " (" + std::to_string(object.bytes) +
                " bytes) is an orphan: nothing names it, and "
                "it was born at position " +
                std::to_string(object.identity.position.value) + ", before the horizon " +
@@ -151,6 +161,8 @@ void Auditor::judge_unreferenced() {
                ", so nothing can name it any more; brokers remove it at their next collection"});
     }
   }
+  for (const std::string& name : gone) inventory_.objects.erase(name);
+  co_return Result<void>{};
 }
 
 }  // namespace weir::engine::audit

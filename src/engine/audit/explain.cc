@@ -17,6 +17,7 @@ class Explainer {
     Explanation out{.object = object.name, .bytes = object.bytes, .kind = object.identity.kind};
     switch (object.identity.kind) {
       case ObjectKind::segment: segment(object, out); break;
+      case ObjectKind::snapshot_part:
       case ObjectKind::snapshot: snapshot(object, out); break;
       case ObjectKind::log_entry: log_entry(object, out); break;
       case ObjectKind::log_file:
@@ -25,6 +26,9 @@ class Explainer {
       case ObjectKind::probe:
         say(out, Fate::kept, "probe",
             "of the start-up probe, which tells that this store keeps weir's promises");
+        break;
+      case ObjectKind::note:
+        say(out, Fate::kept, "note", "a note of maintenance for later brokers");
         break;
       case ObjectKind::foreign:
         say(out, Fate::untouched, "foreign", "a name that weir does not give; it is left alone");
@@ -67,13 +71,14 @@ class Explainer {
     std::size_t newer = 0;
     bool usable = false;
     for (const SnapshotFile& file : walk_.snapshots()) {
-      if (file.name == object.name) usable = file.usable;
+      if (file.name == object.name || object.name.starts_with(file.name + "."))
+        usable = file.usable;
       if (file.usable && file.position > object.identity.position) ++newer;
     }
     if (newer >= kSnapshotsKept) {
       say(out, Fate::deletable, "old",
           "old: " + std::to_string(newer) +
-              " newer usable snapshots exist; whoever writes the next one removes it");
+              " newer usable snapshots exist; a broker removes it after the next one");
     } else if (!usable) {
       say(out, Fate::waits, "damaged",
           "damaged, and kept until " + std::to_string(kSnapshotsKept) + " newer ones exist");

@@ -1,8 +1,8 @@
 // Explain: why each object of a bucket is kept or may be deleted (`weir gc --dry-run`).
 //
-// The one rule for data objects (docs/design.md, 11): a folded state has it unreferenced, and its
-// born position lies below the folded horizon. This states the rule for every object; brokers apply
-// it, each with its own delays.
+// A data object may go when a folded state has it unreferenced and it was born below the folded
+// horizon. This file applies the rules to every object; brokers add their own delays.
+// Tested in audit_test.cc.
 #pragma once
 
 #include <string>
@@ -31,7 +31,7 @@ struct Explanation {
   std::string sentence;
 };
 
-/// All listed objects, by name. The walk must be complete.
+/// Explains all listed objects, in the order of their names. The walk must be complete.
 std::vector<Explanation> explain(const Inventory& inventory, const LogWalk& walk,
                                  const References& references);
 

@@ -20,6 +20,7 @@ std::string_view to_string(FindingKind kind) {
     case FindingKind::wrong_live_bytes: return "wrong_live_bytes";
     case FindingKind::orphan: return "orphan";
     case FindingKind::foreign_object: return "foreign_object";
+    case FindingKind::deletion_stopped: return "deletion_stopped";
   }
   return "unknown";
 }

@@ -1,6 +1,7 @@
 // Finding: one thing that is wrong with a bucket, said so that a person can act on it.
 //
 // The sentence is complete by itself; the fields repeat its parts for programs.
+// Tested in audit_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -30,11 +31,12 @@ enum class FindingKind : std::uint8_t {
   wrong_live_bytes,     // the state's count of live bytes differs from its spans
   orphan,               // an object that nothing names and nothing can name any more
   foreign_object,       // an object below our prefixes that weir does not write
+  deletion_stopped,     // brokers have found objects of another log, and delete nothing
 };
 inline constexpr std::uint8_t kFindingKindLast =
-    static_cast<std::uint8_t>(FindingKind::foreign_object);
+    static_cast<std::uint8_t>(FindingKind::deletion_stopped);
 
-/// "damaged_entry"; part of the JSON output, never renamed.
+/// Returns a name such as "damaged_entry". These are part of the JSON output and never change.
 std::string_view to_string(FindingKind kind);
 
 struct Finding {
@@ -43,7 +45,7 @@ struct Finding {
   std::string object;
   /// "topic orders, partition 3, bytes 64 to 1064"; empty if it is about the object as a whole.
   std::string region;
-  /// First offset that it touches.
+  /// The first offset that is affected.
   std::optional<Offset> offset;
   std::string sentence;
 };

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "engine/limits.h"
-#include "engine/log/snapshotter.h"
+#include "engine/log/snapshot_objects.h"
 #include "state/entry.h"
 #include "state/snapshot/snapshot.h"
 
@@ -24,7 +24,7 @@ std::string LogWalk::name_of(Position at) const {
 }
 
 void LogWalk::report(FindingKind kind, Position at, const std::string& what) {
-  findings_.push_back({kind, name_of(at), {}, {}, name_of(at) + ": " + what});
+  findings_.push_back({.kind = kind, .object = name_of(at), .sentence = name_of(at) + ": " + what});
 }
 
 rt::Task<Result<void>> LogWalk::run(const Inventory& inventory) {
@@ -36,7 +36,7 @@ rt::Task<Result<void>> LogWalk::run(const Inventory& inventory) {
     if (snapshot.usable) listed_end_ = std::max(listed_end_, snapshot.position.next());
 
   if (floor_.value > 0) {
-    auto begun = co_await resume_after(Position(floor_.value - 1));
+    auto begun = co_await resume_from_floor();
     if (!begun) co_return std::unexpected(begun.error());
     if (!*begun) {
       report(FindingKind::missing_snapshot, floor_,
@@ -55,11 +55,9 @@ rt::Task<Result<void>> LogWalk::read_floor() {
     floor_ = *floor;
   } else if (is_damage(floor.error())) {
     if (std::exchange(floor_damaged_, true)) co_return Result<void>{};
-    findings_.push_back({FindingKind::damaged_floor,
-                         parts_.log.describe(),
-                         {},
-                         {},
-                         parts_.log.describe() + ": " + floor.error().message});
+    findings_.push_back({.kind = FindingKind::damaged_floor,
+                         .object = parts_.log.describe(),
+                         .sentence = parts_.log.describe() + ": " + floor.error().message});
   } else {
     co_return with_context(floor.error(), parts_.log.describe());
   }
@@ -69,7 +67,8 @@ rt::Task<Result<void>> LogWalk::read_floor() {
 rt::Task<Result<void>> LogWalk::check_snapshots(const Inventory& inventory) {
   for (const auto& [name, object] : inventory.objects) {
     if (object.identity.kind != ObjectKind::snapshot) continue;
-    auto bytes = co_await parts_.store.get(name);
+    if (std::ranges::find(snapshots_, name, &SnapshotFile::name) != snapshots_.end()) continue;
+    auto bytes = co_await get_snapshot(parts_.store, name);
     if (!bytes && bytes.error().is(ErrorCode::not_found)) continue;  // Removed since the listing.
     if (!bytes) co_return with_context(bytes.error(), name);
     SnapshotFile file{.name = name,
@@ -90,12 +89,10 @@ rt::Task<Result<void>> LogWalk::check_snapshots(const Inventory& inventory) {
       file.usable = true;
     }
     if (!file.usable)
-      findings_.push_back(
-          {FindingKind::damaged_snapshot,
-           name,
-           {},
-           {},
-           name + ": " + problem + "; brokers start from an older one, or from the whole log"});
+      findings_.push_back({.kind = FindingKind::damaged_snapshot,
+                           .object = name,
+                           .sentence = name + ": " + problem +
+                                       "; brokers start from an older one, or from the whole log"});
     snapshots_.push_back(std::move(file));
   }
   std::stable_sort(snapshots_.begin(), snapshots_.end(),
@@ -107,7 +104,7 @@ rt::Task<Result<void>> LogWalk::check_snapshots(const Inventory& inventory) {
 rt::Task<Result<bool>> LogWalk::resume_after(Position at) {
   for (const SnapshotFile& file : snapshots_) {
     if (!file.usable || file.position < at) continue;
-    auto bytes = co_await parts_.store.get(file.name);
+    auto bytes = co_await get_snapshot(parts_.store, file.name);
     if (!bytes && bytes.error().is(ErrorCode::not_found)) continue;
     if (!bytes) co_return with_context(bytes.error(), file.name);
     auto loaded = state::load_snapshot(*bytes);
@@ -125,7 +122,7 @@ rt::Task<Result<void>> LogWalk::catch_up() {
     WEIR_CO_TRY(co_await read_chunk(entries));
     bool damaged = false;
     for (const SharedBytes& entry : entries) {
-      damaged = !take(next_, entry);
+      damaged = !check_and_fold(next_, entry);
       if (damaged) break;
     }
     bool resumed = false;
@@ -152,9 +149,20 @@ rt::Task<Result<void>> LogWalk::catch_up() {
   }
 }
 
+/// The floor may rest on snapshots that were written after the listing.
+rt::Task<Result<bool>> LogWalk::resume_from_floor() {
+  const Position last_gone(floor_.value - 1);
+  auto found = co_await resume_after(last_gone);
+  if (!found || *found) co_return found;
+  auto listed = co_await take_inventory(parts_.store, "snapshot/");
+  if (!listed) co_return std::unexpected(listed.error());
+  WEIR_CO_TRY(co_await check_snapshots(*listed));
+  co_return co_await resume_after(last_gone);
+}
+
 /// Brokers have truncated the log while we read it.
 rt::Task<Result<bool>> LogWalk::resume_at_floor() {
-  auto found = co_await resume_after(Position(floor_.value - 1));
+  auto found = co_await resume_from_floor();
   if (found && !*found)
     co_return fail(ErrorCode::unavailable,
                    "the log was truncated while it was read, and the snapshots that were listed "
@@ -183,7 +191,7 @@ rt::Task<Result<void>> LogWalk::read_chunk(std::vector<SharedBytes>& entries) {
   // Below the floor, says the log itself; the caller looks at the floor.
   if (many.error().is(ErrorCode::precondition)) co_return Result<void>{};
   if (!is_damage(many.error())) co_return with_context(many.error(), "reading the commit log");
-  // Which of them it was: one by one.
+  // Reading one by one shows which entry is at fault.
   auto one = co_await parts_.log.read(next_);
   if (one) {
     if (*one) entries.push_back(std::move(**one));
@@ -195,7 +203,7 @@ rt::Task<Result<void>> LogWalk::read_chunk(std::vector<SharedBytes>& entries) {
   co_return Result<void>{};
 }
 
-bool LogWalk::take(Position at, const SharedBytes& bytes) {
+bool LogWalk::check_and_fold(Position at, const SharedBytes& bytes) {
   auto entry = state::decode_entry(bytes);
   if (!entry) {
     report(FindingKind::damaged_entry, at,
@@ -240,14 +248,13 @@ void LogWalk::compare_with_snapshots() {
     if (!file.usable || file.position != at) continue;
     if (file.digest == state_.digest() && file.nonce == state_.nonce()) continue;
     file.usable = false;
-    findings_.push_back({FindingKind::digest_mismatch,
-                         file.name,
-                         {},
-                         {},
-                         file.name + " is intact, but the log folds to another state at position " +
-                             std::to_string(at.value) +
-                             "; a broker that starts from it would diverge. Remove it, and report "
-                             "it together with the commit log"});
+    findings_.push_back(
+        {.kind = FindingKind::digest_mismatch,
+         .object = file.name,
+         .sentence = file.name + " is intact, but the log folds to another state at position " +
+                     std::to_string(at.value) +
+                     "; a broker that starts from it would diverge. Remove it, and report "
+                     "it together with the commit log"});
   }
 }
 
@@ -259,12 +266,11 @@ rt::Task<Result<void>> LogWalk::check_notes() {
   auto head = co_await parts_.store.head(name);
   if (head) co_return Result<void>{};
   if (!head.error().is(ErrorCode::not_found)) co_return with_context(head.error(), name);
-  findings_.push_back({FindingKind::missing_snapshot,
-                       name,
-                       {},
-                       {},
-                       name + " is missing though the log notes it as the newest snapshot; "
-                              "the next one that a broker writes replaces it"});
+  findings_.push_back({.kind = FindingKind::missing_snapshot,
+                       .object = name,
+                       .sentence = name +
+                                   " is missing though the log notes it as the newest snapshot; "
+                                   "the next one that a broker writes replaces it"});
   co_return Result<void>{};
 }
 

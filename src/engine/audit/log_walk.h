@@ -38,8 +38,8 @@ class LogWalk {
   };
   LogWalk(Parts parts, Findings& findings) : parts_(parts), findings_(findings) {}
 
-  /// `inventory` was taken before. Errors: the store or the log cannot be read now, which says
-  /// nothing about the bucket.
+  /// Walks the log; `inventory` must have been taken before. Fails if the store or the log cannot
+  /// be read now, which says nothing about the bucket.
   rt::Task<Result<void>> run(const Inventory& inventory);
   /// Folds what was committed meanwhile.
   rt::Task<Result<void>> catch_up();
@@ -48,9 +48,9 @@ class LogWalk {
   /// Whether the state is that of the tail. Without it nothing can be said about references.
   bool complete() const { return complete_; }
   Position floor() const { return floor_; }
-  /// Behind the last entry.
+  /// The position after the last entry.
   Position next() const { return next_; }
-  /// By position.
+  /// The snapshots that were found, in the order of their positions.
   const std::vector<SnapshotFile>& snapshots() const { return snapshots_; }
   std::uint64_t entries() const { return entries_; }
 
@@ -59,9 +59,10 @@ class LogWalk {
   rt::Task<Result<void>> check_snapshots(const Inventory& inventory);
   rt::Task<Result<void>> read_chunk(std::vector<SharedBytes>& entries);
   rt::Task<Result<bool>> resume_after(Position at);
+  rt::Task<Result<bool>> resume_from_floor();
   rt::Task<Result<bool>> resume_at_floor();
   rt::Task<Result<bool>> resume_behind_gap();
-  bool take(Position at, const SharedBytes& bytes);
+  bool check_and_fold(Position at, const SharedBytes& bytes);
   void compare_with_snapshots();
   rt::Task<Result<void>> check_notes();
   std::string name_of(Position at) const;

@@ -26,7 +26,6 @@ class DamagedLog final : public commitlog::CommitLog {
   rt::Task<Result<void>> remove(Position first, Position last) override {
     return inner_.remove(first, last);
   }
-  std::size_t item_bytes_max() const override { return inner_.item_bytes_max(); }
   std::string describe() const override { return "file:///srv/weir/log/0"; }
 
  private:

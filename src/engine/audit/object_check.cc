@@ -1,12 +1,11 @@
 #include "engine/audit/object_check.h"
 
-#include <cstring>
 #include <map>
 
-#include "engine/segment/final_region.h"
-#include "engine/segment/region_transform.h"
+#include <utility>
 #include "engine/segment/segment.h"
-#include "engine/segment/stamp.h"
+
+#include "engine/segment/region.h"
 
 namespace weir::engine::audit {
 
@@ -18,10 +17,10 @@ std::string byte_range(std::uint64_t first, std::uint64_t bytes) {
 
 }  // namespace
 
-SegmentCheck::SegmentCheck(std::string name, Bytes bytes, const Expectation& expected,
+SegmentCheck::SegmentCheck(std::string name, SharedBytes bytes, const Expectation& expected,
                            Findings& findings, CheckCounts& counts)
     : name_(std::move(name)),
-      bytes_(bytes),
+      bytes_(std::move(bytes)),
       expected_(expected),
       findings_(findings),
       counts_(counts) {
@@ -50,7 +49,7 @@ void SegmentCheck::open() {
     report(FindingKind::wrong_size,
            "has " + std::to_string(bytes_.size()) + " bytes instead of the " +
                std::to_string(used->object.bytes) + " that were committed");
-  auto view = decode_segment(bytes_);
+  auto view = decode_segment(bytes_.view());
   if (!view) {
     report(FindingKind::damaged_segment,
            "is unreadable (" + view.error().message + ")" + affected());
@@ -82,7 +81,11 @@ void SegmentCheck::report(FindingKind kind, const std::string& what) {
     region = describe(expected_.state, first.at);
     offset = first.base;
   }
-  findings_.push_back({kind, name_, region, offset, name_ + " " + what});
+  findings_.push_back({.kind = kind,
+                       .object = name_,
+                       .region = region,
+                       .offset = offset,
+                       .sentence = name_ + " " + what});
 }
 
 void SegmentCheck::check_header(const SegmentHeader& header) {
@@ -97,24 +100,17 @@ void SegmentCheck::check_header(const SegmentHeader& header) {
 }
 
 Result<void> SegmentCheck::check_batches(const SegmentRegion& region) const {
-  Bytes stored = bytes_.subspan(region.first_byte, region.stored_bytes);
-  Bytes batches = stored;
-  SharedBytes restored;
-  if (region.transform != RegionTransform::none) {
-    auto raw = restore_region(SharedBytes::copy_of(stored), region.transform, region.raw_bytes);
-    if (!raw) return std::unexpected(raw.error());
-    restored = std::move(*raw);
-    batches = restored.view();
-  }
-  if (!region.final_region) return verify_region(batches, region.records);
-  Offset base = region.final_region->base;
-  return verify_final_region(batches, base, Offset(base.value + region.records));
+  RegionClaim claim{
+      .records = region.records, .transform = region.transform, .raw_bytes = region.raw_bytes};
+  if (region.final_region) claim.final_base = region.final_region->base;
+  WEIR_TRY(verified_batches(bytes_.slice(region.first_byte, region.stored_bytes), claim));
+  return {};
 }
 
 void SegmentCheck::check_region_bytes(const SegmentRegion& region) {
   ++counts_.regions;
   counts_.bytes += region.stored_bytes;
-  Result<void> intact = check_region(bytes_, region);
+  Result<void> intact = check_region(bytes_.view(), region);
   if (intact) intact = check_batches(region);
   if (intact) return;
   auto span = spans_.find(region.first_byte);
@@ -131,7 +127,11 @@ void SegmentCheck::check_region_bytes(const SegmentRegion& region) {
   } else if (expected_.used) {
     what += "; no span names this region, so no reader is affected";
   }
-  findings_.push_back({FindingKind::damaged_region, name_, where, offset, what});
+  findings_.push_back({.kind = FindingKind::damaged_region,
+                       .object = name_,
+                       .region = where,
+                       .offset = offset,
+                       .sentence = what});
 }
 
 void SegmentCheck::check_span(const SpanUse& span, const SegmentRegion* region) {
@@ -144,14 +144,17 @@ void SegmentCheck::check_span(const SpanUse& span, const SegmentRegion* region) 
                                   " records of topic " + region->topic_name + ", partition " +
                                   std::to_string(region->at.partition.value)
                             : std::string("no region");
-  findings_.push_back({FindingKind::span_without_region, name_, where, span.base,
-                       name_ + ", " + where + ": the log says that offsets " +
-                           std::to_string(span.base.value) + " to " +
-                           std::to_string(span.last().value) + " lie there, the object has " +
-                           what + "; another object lies under this name"});
+  findings_.push_back(
+      {.kind = FindingKind::span_without_region,
+       .object = name_,
+       .region = where,
+       .offset = span.base,
+       .sentence = name_ + ", " + where + ": the log says that offsets " +
+                   std::to_string(span.base.value) + " to " + std::to_string(span.last().value) +
+                   " lie there, the object has " + what + "; another object lies under this name"});
 }
 
-void check_segment(const std::string& name, Bytes bytes, const Expectation& expected,
+void check_segment(const std::string& name, const SharedBytes& bytes, const Expectation& expected,
                    Findings& findings, CheckCounts& counts) {
   SegmentCheck check(name, bytes, expected, findings, counts);
   while (check.step()) {
@@ -164,27 +167,26 @@ void check_inline(const std::string& name, const state::EntryView& entry,
   auto report = [&](FindingKind kind, const SpanUse& span, const std::string& what) {
     std::string where =
         describe(expected.state, span.at) + ", " + byte_range(span.first_byte, span.bytes);
-    findings.push_back({kind, name, where, span.base,
-                        name + ", inline section, " + where + " (offsets " +
-                            std::to_string(span.base.value) + " to " +
-                            std::to_string(span.last().value) + "): " + what});
+    findings.push_back({.kind = kind,
+                        .object = name,
+                        .region = where,
+                        .offset = span.base,
+                        .sentence = name + ", inline section, " + where + " (offsets " +
+                                    std::to_string(span.base.value) + " to " +
+                                    std::to_string(span.last().value) + "): " + what});
   };
-  std::uint64_t tag = 0;
-  std::memcpy(&tag, entry.header.nonce.bytes.data(), sizeof tag);
-  auto section = state::inline_section(entry);
+  const auto data = inline_data(entry, used.object);
   for (const SpanUse& span : used.spans) {
     ++counts.regions;
     counts.bytes += span.bytes;
-    if (tag != used.object.nonce_tag) {
-      report(FindingKind::span_without_region, span, "the entry is another one than was folded");
-    } else if (!section) {
-      report(FindingKind::damaged_region, span, section.error().message);
-    } else if (span.first_byte > section->size() ||
-               span.bytes > section->size() - span.first_byte) {
+    const ByteRange range{span.first_byte, std::uint64_t{span.first_byte} + span.bytes};
+    if (!data) {
+      const bool is_another = data.error().is(ErrorCode::not_found);
+      report(is_another ? FindingKind::span_without_region : FindingKind::damaged_region, span,
+             data.error().message);
+    } else if (const auto stored = slice_region(*data, range); !stored) {
       report(FindingKind::span_without_region, span, "the section ends before");
-    } else if (auto intact = verify_region(section->view().subspan(span.first_byte, span.bytes),
-                                           span.records);
-               !intact) {
+    } else if (const auto intact = verified_batches(*stored, {.records = span.records}); !intact) {
       report(FindingKind::damaged_region, span, intact.error().message);
     }
   }

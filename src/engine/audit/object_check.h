@@ -3,6 +3,7 @@
 // Shared by `weir verify` and the scrubber. A damaged region is named with its topic, partition and
 // first offset where the state knows them; the other regions of the object are checked all the
 // same.
+// Tested in audit_test.cc.
 #pragma once
 
 #include <map>
@@ -26,18 +27,18 @@ struct CheckCounts {
 /// What the state expects of an object. Both outlive the call.
 struct Expectation {
   const state::State& state;
-  /// Null: only what the object says about itself is checked.
+  /// If this is null, only what the object says about itself is checked.
   const UsedObject* used = nullptr;
 };
 
 /// One segment, region by region, so that a broker may check large ones beside its work. All
-/// arguments but the name outlive it.
+/// references that it is given outlive it.
 class SegmentCheck {
  public:
   /// `bytes` is the whole object `name`.
-  SegmentCheck(std::string name, Bytes bytes, const Expectation& expected, Findings& findings,
+  SegmentCheck(std::string name, SharedBytes bytes, const Expectation& expected, Findings& findings,
                CheckCounts& counts);
-  /// Checks the next part. False: all is done.
+  /// Checks the next part. Returns false when all is done.
   bool step();
 
  private:
@@ -51,7 +52,7 @@ class SegmentCheck {
   void check_span(const SpanUse& span, const SegmentRegion* region);
 
   std::string name_;
-  Bytes bytes_;
+  SharedBytes bytes_;
   Expectation expected_;
   Findings& findings_;
   CheckCounts& counts_;
@@ -62,11 +63,11 @@ class SegmentCheck {
   bool done_ = false;
 };
 
-/// All of it at once. `bytes` is the whole object `name`.
-void check_segment(const std::string& name, Bytes bytes, const Expectation& expected,
+/// Checks a segment in one go. `bytes` is the whole object `name`.
+void check_segment(const std::string& name, const SharedBytes& bytes, const Expectation& expected,
                    Findings& findings, CheckCounts& counts);
 
-/// `entry` was decoded from the log object `name`; `expected.used` is not null.
+/// Checks the records inside `entry`, the log object `name`. `expected.used` must not be null.
 void check_inline(const std::string& name, const state::EntryView& entry,
                   const Expectation& expected, Findings& findings, CheckCounts& counts);
 

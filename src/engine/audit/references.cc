@@ -8,14 +8,14 @@ namespace {
 
 template <class Visit>
 void visit_partitions(const state::State& state, Visit&& visit) {
-  state.visit_topics("", [&](const state::TopicInfo& topic) {
+  state.visit_topics("", [&](const api::TopicInfo& topic) {
     for (std::int32_t i = 0; i < topic.partitions; ++i)
-      visit(state::PartitionRef{topic.id, PartitionIndex(i)});
+      visit(api::PartitionRef{topic.id, PartitionIndex(i)});
     return true;
   });
 }
 
-void check_partition(const state::State& state, state::PartitionRef at, Findings& findings) {
+void check_partition(const state::State& state, api::PartitionRef at, Findings& findings) {
   auto info = state.partition(at);
   if (!info) return;
   std::vector<OffsetRange> spans;
@@ -53,14 +53,18 @@ std::vector<OffsetRange> offset_gaps(const OffsetRange& partition,
 
 References references_of(const state::State& state) {
   References references;
-  visit_partitions(state, [&](state::PartitionRef at) {
+  visit_partitions(state, [&](api::PartitionRef at) {
     state.visit_spans(at, Offset(0), [&](const state::SpanInfo& span) {
       UsedObject& used = span.object.is_inline ? references.inlines[span.object.position]
                                                : references.segments[segment_name(span.object)];
       used.object = span.object;
       used.live_bytes += span.bytes;
-      used.spans.push_back(
-          {at, span.base, span.records, span.first_byte, span.bytes, span.max_timestamp_ms});
+      used.spans.push_back({.at = at,
+                            .base = span.base,
+                            .records = span.records,
+                            .first_byte = span.first_byte,
+                            .bytes = span.bytes,
+                            .max_timestamp_ms = span.max_timestamp_ms});
       ++references.spans;
       return true;
     });
@@ -73,7 +77,7 @@ References references_of(const state::State& state) {
 }
 
 void check_state(const state::State& state, const References& references, Findings& findings) {
-  visit_partitions(state, [&](state::PartitionRef at) { check_partition(state, at, findings); });
+  visit_partitions(state, [&](api::PartitionRef at) { check_partition(state, at, findings); });
   for (const auto& [name, used] : references.segments) {
     auto counted =
         state.segment_live_bytes(used.object.born, used.object.writer, used.object.counter);
@@ -90,8 +94,8 @@ void check_state(const state::State& state, const References& references, Findin
   }
 }
 
-std::string describe(const state::State& state, state::PartitionRef at) {
-  const state::TopicInfo* topic = state.topic(at.topic);
+std::string describe(const state::State& state, api::PartitionRef at) {
+  const api::TopicInfo* topic = state.topic(at.topic);
   return "topic " + (topic ? topic->name : at.topic.hex()) + ", partition " +
          std::to_string(at.partition.value);
 }

@@ -2,6 +2,7 @@
 //
 // The state knows for each partition its spans; an audit needs the opposite direction. Memory is
 // proportional to the number of spans (about 50 bytes each).
+// Tested in audit_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@
 namespace weir::engine::audit {
 
 struct SpanUse {
-  state::PartitionRef at;
+  api::PartitionRef at;
   Offset base;
   std::int64_t records = 0;
   std::uint32_t first_byte = 0;
@@ -33,11 +34,11 @@ struct UsedObject {
 };
 
 struct References {
-  /// By name.
+  /// The segments that spans name, by object name.
   std::map<std::string, UsedObject> segments;
-  /// By position of their entry; two objects of one position cannot both be live.
+  /// The inline data that spans name, by the position of its entry.
   std::map<Position, UsedObject> inlines;
-  /// Known to the state, and named by no span.
+  /// The segments that the state knows and no span names.
   std::set<std::string> awaiting_deletion;
   std::uint64_t spans = 0;
 
@@ -58,12 +59,12 @@ std::vector<OffsetRange> offset_gaps(const OffsetRange& partition,
 
 References references_of(const state::State& state);
 
-/// That the spans of each partition are dense from its start to its end, and that the live bytes of
-/// the segments add up.
+/// Checks that the spans of each partition are dense from its start to its end, and that the live
+/// bytes of the segments add up.
 void check_state(const state::State& state, const References& references, Findings& findings);
 
 /// "topic orders, partition 3"
-std::string describe(const state::State& state, state::PartitionRef at);
+std::string describe(const state::State& state, api::PartitionRef at);
 /// "topic orders, partition 3, offsets 10 to 19", and how many more.
 std::string describe(const state::State& state, const std::vector<SpanUse>& spans);
 

@@ -1,7 +1,6 @@
 #include "engine/audit/scrub_job.h"
 
 #include <algorithm>
-#include <cstring>
 #include <set>
 #include <string>
 
@@ -9,6 +8,8 @@
 #include "base/narrow.h"
 #include "engine/limits.h"
 #include "engine/segment/segment.h"
+
+#include "engine/maintenance/topic_cursor.h"
 
 namespace weir::engine {
 
@@ -26,11 +27,15 @@ ScrubJob::ScrubJob(JobContext& context)
                                         "Segments left in this cycle of the scrubber")),
       last_findings_(context.metrics.gauge("weir_scrub_cycle_findings",
                                            "Findings of the cycle that is under way, or ended "
-                                           "last")) {}
+                                           "last")),
+      loader_({.store = context.store,
+               .log = context.log,
+               .pace = [this](std::uint64_t bytes) { return pace(bytes); },
+               .bytes = &bytes_}) {}
 
-std::string ScrubJob::name_of(const state::ObjectRef& object) const {
-  if (!object.is_inline) return segment_name(object);
-  return context_.log.describe() + " position " + std::to_string(object.position.value);
+rt::Task<void> ScrubJob::pace(std::uint64_t bytes) {
+  co_await pacer_.take(bytes);
+  co_await context_.pacer.take(bytes);
 }
 
 bool ScrubJob::is_needed(const Item& item) const {
@@ -50,39 +55,35 @@ bool ScrubJob::is_needed(const Item& item) const {
 rt::Task<void> ScrubJob::begin_cycle() {
   cycle_begun_ = context_.loop.now();
   cycle_findings_ = 0;
-  context_.state().visit_segments([&](const state::ObjectRef& object, std::uint64_t live) {
-    if (live > 0 && is_mine(context_, segment_name(object))) left_.push_back({object, {}, {}});
-    return left_.size() < kScrubObjectsMax;
+  co_await walk_segments(context_, [this](const state::SegmentInfo& segment) {
+    if (segment.live_bytes > 0 && left_.size() < kScrubObjectsMax &&
+        is_mine(context_, segment_name(segment.object)))
+      left_.push_back({segment.object, {}, {}});
   });
   co_await find_inline();
-  // Each broker in another order, so that one that is often restarted gets everywhere in time.
-  Incarnation self = context_.proposer.incarnation();
-  auto order = [&](const Item& item) {
-    return rendezvous_weight(as_bytes(name_of(item.object)), self.view());
-  };
-  std::sort(left_.begin(), left_.end(),
-            [&](const Item& a, const Item& b) { return order(a) < order(b); });
+  // Each broker begins elsewhere, so that one that is often restarted gets everywhere in time.
+  if (left_.empty()) co_return;
+  const std::uint64_t first =
+      rendezvous_weight(as_bytes("scrub"), context_.proposer.incarnation().view()) % left_.size();
+  co_await off_loop(context_, [&] {
+    return std::rotate(left_.begin(), left_.begin() + narrow<std::ptrdiff_t>(first), left_.end());
+  });
 }
 
-/// Entries whose inline data spans name, each once.
+/// Queues each entry whose inline data a span names, once.
 rt::Task<void> ScrubJob::find_inline() {
   std::set<Position> found;
-  std::string from;
+  TopicCursor topics;
   std::size_t looked = 0;
   while (context_.state().oldest_inline() && context_.may_go_on()) {
-    std::optional<state::TopicInfo> topic;
-    context_.state().visit_topics(from, [&](const state::TopicInfo& next) {
-      topic = next;
-      return false;
-    });
+    std::optional<api::TopicInfo> topic = topics.next(context_.state());
     if (!topic) break;
-    from = topic->name + '\0';
     for (std::int32_t p = 0; p < topic->partitions; ++p) {
       if (++looked % kPartitionsPerSlice == 0) co_await rt::yield(context_.loop);
-      state::PartitionRef at{topic->id, PartitionIndex(p)};
+      api::PartitionRef at{topic->id, PartitionIndex(p)};
       context_.state().visit_spans(at, Offset(0), [&](const state::SpanInfo& span) {
         bool take = span.object.is_inline && found.insert(span.object.position).second &&
-                    is_mine(context_, name_of(span.object));
+                    is_mine(context_, loader_.name_of(span.object));
         if (take) left_.push_back({span.object, at, span.base});
         return left_.size() < kScrubObjectsMax;
       });
@@ -103,7 +104,9 @@ rt::Task<Result<bool>> ScrubJob::run_once() {
     if (is_needed(item))
       scrubbed = item.object.is_inline ? co_await scrub_inline(item) : co_await scrub_segment(item);
     if (!scrubbed) {
-      left_.push_back(item);
+      // What the store keeps refusing must not keep the next cycle from beginning.
+      if (context_.loop.now() - *cycle_begun_ < context_.rules().scrub_interval)
+        left_.push_back(item);
       co_return std::unexpected(scrubbed.error());
     }
   }
@@ -113,93 +116,84 @@ rt::Task<Result<bool>> ScrubJob::run_once() {
   co_return !left_.empty();
 }
 
-/// Replaced and removed while we waited, unless the newest state still names it.
-rt::Task<Result<bool>> ScrubJob::is_missing(const Item& item) {
+/// Reports an absent object if the newest state still names it. Otherwise it was just replaced.
+rt::Task<Result<bool>> ScrubJob::report_if_missing(const Item& item) {
   WEIR_CO_TRY(co_await context_.follower.barrier(context_.loop.now() + kJobProposeWait));
   if (!is_needed(item)) co_return false;
-  std::string name = name_of(item.object);
-  tell({audit::FindingKind::missing_object,
-        name,
-        {},
-        {},
-        name + " is missing though spans name it; restore it from a copy of the store, `weir "
-               "verify` says what it held"});
+  std::string name = loader_.name_of(item.object);
+  report({.kind = audit::FindingKind::missing_object,
+          .object = name,
+          .sentence =
+              name + " is missing though spans name it; restore it from a copy of the store, `weir "
+                     "verify` says what it held"});
   co_return true;
 }
 
-/// Errors: of the log, which say nothing about the entry.
+/// Fails only if the log cannot be asked, which says nothing about the entry.
 rt::Task<Result<void>> ScrubJob::scrub_inline(Item item) {
   const state::ObjectRef& object = item.object;
-  co_await pacer_.take(0);
-  co_await context_.pacer.take(0);
-  auto entry = co_await context_.log.read(object.position);
-  bool damaged = !entry && entry.error().is(ErrorCode::corrupt);
-  bool absent = entry ? !*entry : entry.error().is(ErrorCode::precondition);
-  if (!entry && !damaged && !absent) co_return with_context(entry.error(), name_of(object));
+  const std::string name = loader_.name_of(object);
+  co_await pace(0);
+  const auto entry = co_await loader_.read_entry(object.position);
+  if (!entry) co_return with_context(entry.error(), name);
   objects_.add();
-  if (absent) {
-    auto missing = co_await is_missing(item);
-    if (!missing) co_return std::unexpected(missing.error());
+  if (entry->is_gone()) {
+    WEIR_CO_TRY(co_await report_if_missing(item));
     co_return Result<void>{};
   }
-  Result<state::EntryView> view = fail(ErrorCode::corrupt, "");
-  if (entry) view = state::decode_entry(**entry);
+  const Result<state::EntryView>& view = entry->view;
   if (!view) {
-    std::string why = (damaged ? entry.error() : view.error()).message;
-    tell(
-        {audit::FindingKind::damaged_entry, name_of(object), {}, {}, name_of(object) + ": " + why});
+    report({.kind = audit::FindingKind::damaged_entry,
+            .object = name,
+            .sentence = name + ": " + view.error().message});
     co_return Result<void>{};
   }
-  bytes_.add((*entry)->size());
   // Its bytes count, though how many they are is known only now.
-  co_await pacer_.take((*entry)->size());
-  std::uint64_t tag = 0;
-  std::memcpy(&tag, view->header.nonce.bytes.data(), sizeof tag);
-  if (tag == object.nonce_tag && state::inline_section(*view)) co_return Result<void>{};
-  for (audit::Finding& finding : judge_inline(object, *view)) tell(finding);
+  co_await pacer_.take(view->whole.size());
+  if (inline_data(*view, object)) co_return Result<void>{};
+  for (audit::Finding& finding : diagnose_inline(object, *view)) report(finding);
   co_return Result<void>{};
 }
 
-audit::Findings ScrubJob::judge_inline(const state::ObjectRef& object,
-                                       const state::EntryView& entry) const {
+audit::Findings ScrubJob::diagnose_inline(const state::ObjectRef& object,
+                                          const state::EntryView& entry) const {
   audit::Findings found;
   audit::CheckCounts counts;
   audit::References references = audit::references_of(context_.state());
   auto used = references.inlines.find(object.position);
   if (used != references.inlines.end())
-    audit::check_inline(name_of(object), entry, {context_.state(), &used->second}, found, counts);
+    audit::check_inline(loader_.name_of(object), entry, {context_.state(), &used->second}, found,
+                        counts);
   return found;
 }
 
-/// Errors: of the store, which say nothing about the object.
+/// Fails only if the store cannot be asked, which says nothing about the object.
 rt::Task<Result<void>> ScrubJob::scrub_segment(Item item) {
   const state::ObjectRef& object = item.object;
   std::string name = segment_name(object);
-  co_await pacer_.take(object.bytes);
-  co_await context_.pacer.take(object.bytes);
-  auto bytes = co_await context_.store.get(name);
+  const auto bytes = co_await loader_.read_whole(object);
   audit::Findings found;
   if (!bytes && bytes.error().is(ErrorCode::not_found)) {
-    auto missing = co_await is_missing(item);
+    auto missing = co_await report_if_missing(item);
     if (!missing) co_return std::unexpected(missing.error());
     if (!*missing) co_return Result<void>{};
   } else if (!bytes) {
     co_return with_context(bytes.error(), name);
   } else {
     audit::CheckCounts counts;
-    audit::SegmentCheck check(name, bytes->view(), {context_.state(), nullptr}, found, counts);
+    audit::SegmentCheck check(name, *bytes, {context_.state(), nullptr}, found, counts);
     while (check.step()) co_await rt::yield(context_.loop);
-    if (!found.empty() || bytes->size() != object.bytes) found = judge(name, bytes->view());
-    bytes_.add(bytes->size());
+    if (!found.empty() || bytes->size() != object.bytes) found = diagnose_segment(name, *bytes);
   }
   objects_.add();
-  for (audit::Finding& finding : found) tell(finding);
+  for (audit::Finding& finding : found) report(finding);
   co_return Result<void>{};
 }
 
-/// The same check with what the state knows of the object, so that findings name offsets. Rare, and
-/// therefore it may look through all spans.
-audit::Findings ScrubJob::judge(const std::string& name, Bytes bytes) const {
+/// Checks again with what the state knows of the object, so that findings name offsets. This is
+/// rare, so it may look through all spans.
+audit::Findings ScrubJob::diagnose_segment(const std::string& name,
+                                           const SharedBytes& bytes) const {
   audit::Findings found;
   audit::CheckCounts counts;
   audit::References references = audit::references_of(context_.state());
@@ -209,7 +203,7 @@ audit::Findings ScrubJob::judge(const std::string& name, Bytes bytes) const {
   return found;
 }
 
-void ScrubJob::tell(const audit::Finding& finding) {
+void ScrubJob::report(const audit::Finding& finding) {
   findings_.add();
   ++cycle_findings_;
   context_.logger.error("scrub_finding", {{"kind", audit::to_string(finding.kind)},

@@ -11,7 +11,9 @@
 #include <optional>
 
 #include "engine/audit/object_check.h"
-#include "engine/jobs/job.h"
+#include "engine/maintenance/job_context.h"
+
+#include "engine/segment/region_loader.h"
 
 namespace weir::engine {
 
@@ -20,26 +22,28 @@ class ScrubJob final : public Job {
   explicit ScrubJob(JobContext& context);
   std::string_view name() const override { return "scrub"; }
   Duration period() const override { return context_.rules().scrub_pause; }
+  Duration first_pause(Duration) const override { return period(); }
   /// Scrubs the next segment.
   rt::Task<Result<bool>> run_once() override;
 
  private:
   struct Item {
     state::ObjectRef object;
-    /// Of inline data: one span in it, by which its life is told.
-    state::PartitionRef at;
+    /// Inline data counts as needed while the span at this partition and offset still lies in it.
+    api::PartitionRef at;
     Offset base;
   };
   rt::Task<void> begin_cycle();
   rt::Task<void> find_inline();
   rt::Task<Result<void>> scrub_segment(Item item);
   rt::Task<Result<void>> scrub_inline(Item item);
-  rt::Task<Result<bool>> is_missing(const Item& item);
-  std::string name_of(const state::ObjectRef& object) const;
+  rt::Task<Result<bool>> report_if_missing(const Item& item);
+  rt::Task<void> pace(std::uint64_t bytes);
   bool is_needed(const Item& item) const;
-  audit::Findings judge_inline(const state::ObjectRef& object, const state::EntryView& entry) const;
-  audit::Findings judge(const std::string& name, Bytes bytes) const;
-  void tell(const audit::Finding& finding);
+  audit::Findings diagnose_inline(const state::ObjectRef& object,
+                                  const state::EntryView& entry) const;
+  audit::Findings diagnose_segment(const std::string& name, const SharedBytes& bytes) const;
+  void report(const audit::Finding& finding);
 
   JobContext& context_;
   Pacer pacer_;
@@ -52,6 +56,7 @@ class ScrubJob final : public Job {
   Counter& cycles_;
   Gauge& left_gauge_;
   Gauge& last_findings_;
+  RegionLoader loader_;
 };
 
 }  // namespace weir::engine

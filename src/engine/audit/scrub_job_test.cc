@@ -60,11 +60,12 @@ TEST_F(ScrubJobTest, reports_damage_and_a_missing_object) {
   EXPECT_EQ(counter(a, "weir_scrub_findings_total"), 2u);
 }
 
-/// Answers one entry with a wrong last byte, which is one of its inline section.
+/// Answers one entry with a wrong last byte, which is one of its inline section, or refuses it.
 class FlippingLog final : public commitlog::ForwardingLog {
  public:
   using ForwardingLog::ForwardingLog;
   rt::Task<Result<std::optional<SharedBytes>>> read(Position at) override {
+    if (at == refused) co_return fail(ErrorCode::configuration, "the object is archived");
     auto entry = co_await inner_.read(at);
     if (at != flipped || !entry || !*entry) co_return entry;
     SharedBytes copy = SharedBytes::copy_of((*entry)->view());
@@ -73,6 +74,7 @@ class FlippingLog final : public commitlog::ForwardingLog {
   }
   bool guards_floor() const override { return true; }
   std::string describe() const override { return "flipping"; }
+  std::optional<Position> refused;
   std::optional<Position> flipped;
 };
 
@@ -97,6 +99,24 @@ TEST_F(ScrubJobTest, reads_inline_data_and_reports_what_is_damaged_in_it) {
   ASSERT_TRUE(log.flipped);
   world_.run_for(10s);
   EXPECT_GE(counter(a, "weir_scrub_findings_total"), 1u);
+}
+
+TEST_F(ScrubJobTest, an_object_that_is_always_refused_does_not_end_scrubbing) {
+  Options options = testing::quick_options("a");
+  options.maintenance.scrub_pause = 500ms;
+  options.maintenance.scrub_interval = 5s;
+  rt::sim::SimNode& n = world_.start_node({.host = "a"});
+  auto& log = n.make<FlippingLog>(log_);
+  auto& a = n.make<testing::EngineNode>(n, testing::SharedStores{store_, log}, options);
+  ASSERT_TRUE(get(n, a->start(soon("a"))).has_value());
+  const api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  ASSERT_TRUE(produce("a", a, testing::batch_of(at, {"refused"})).ok());
+  log.refused = a->follower().state().oldest_inline();
+  world_.run_for(7s);
+  ASSERT_EQ(counter(a, "weir_scrub_objects_total"), 0u);
+  ASSERT_TRUE(produce("a", a, testing::batch_of(at, {"later"})).ok());
+  world_.run_for(20s);
+  EXPECT_GT(counter(a, "weir_scrub_objects_total"), 0u);
 }
 
 }  // namespace

@@ -1,8 +1,7 @@
-// ClusterEngine, the part that keeps up with the log: catching up at the start, looking for entries
-// of other brokers, and starting anew from a snapshot when the log was truncated beyond us.
-#include <algorithm>
+#include "engine/cluster/log_poller.h"
 
-#include "engine/cluster_engine.h"
+#include <algorithm>
+#include <string>
 
 namespace weir::engine {
 
@@ -12,13 +11,13 @@ constexpr Duration kRetryPause = 2s;
 constexpr Duration kAtWork = 30s;
 }  // namespace
 
-/// A damaged entry is no end while a peer lives that folded it before it was damaged: the next
-/// snapshot lies behind it.
-rt::Task<Result<void>> ClusterEngine::catch_up(MonoTime deadline) {
-  WEIR_CO_TRY(co_await snapshotter_.load_newest());
-  Result<void> replayed = co_await follower_.replay();
+/// A damaged entry can be passed while a peer lives that folded it before it was damaged: that
+/// peer's next snapshot lies behind it.
+rt::Task<Result<void>> LogPoller::catch_up(MonoTime deadline) {
+  WEIR_CO_TRY(co_await parts_.snapshotter.load_newest());
+  Result<void> replayed = co_await parts_.follower.replay();
   // Snapshots are removed and the log is truncated while we read: a newer one is there then.
-  while (!replayed && follower_.truncated() && !stopping_ && parts_.loop.now() < deadline) {
+  while (!replayed && parts_.follower.truncated() && !stopping_ && parts_.loop.now() < deadline) {
     auto reloaded = co_await reload();
     if (!reloaded && parts_.loop.now() + kRetryPause >= deadline)
       co_return std::unexpected(reloaded.error());
@@ -26,7 +25,7 @@ rt::Task<Result<void>> ClusterEngine::catch_up(MonoTime deadline) {
       parts_.logger.warn("reload_failed", {{"error", describe(reloaded.error())}});
       co_await rt::sleep_for(parts_.loop, kRetryPause);
     }
-    replayed = co_await follower_.replay();
+    replayed = co_await parts_.follower.replay();
   }
   while (!replayed && replayed.error().is(ErrorCode::corrupt) && !stopping_ &&
          parts_.loop.now() + kRetryPause < deadline) {
@@ -36,9 +35,9 @@ rt::Task<Result<void>> ClusterEngine::catch_up(MonoTime deadline) {
                          "another broker of this cluster may write one within a minute; without "
                          "one, restore the damaged part of the log from a copy"}});
     co_await rt::sleep_for(parts_.loop, kRetryPause);
-    auto loaded = co_await snapshotter_.load_newest();
+    auto loaded = co_await parts_.snapshotter.load_newest();
     if (!loaded) co_return std::unexpected(loaded.error());
-    if (*loaded) replayed = co_await follower_.replay();
+    if (*loaded) replayed = co_await parts_.follower.replay();
   }
   if (!replayed && replayed.error().is(ErrorCode::corrupt))
     co_return fail(ErrorCode::corrupt,
@@ -46,90 +45,97 @@ rt::Task<Result<void>> ClusterEngine::catch_up(MonoTime deadline) {
                        "; no snapshot lies behind the damage: restore this part of the log from a "
                        "backup of the store");
   // A snapshot says what the log held; a log that lacks it must not be written on.
-  if (replayed) co_await follower_.check_tail();
-  if (replayed && !follower_.halted().empty())
-    co_return fail(ErrorCode::configuration, follower_.halted());
+  if (replayed) co_await parts_.follower.check_tail();
+  if (replayed && !parts_.follower.halted().empty())
+    co_return fail(ErrorCode::configuration, parts_.follower.halted());
+  if (replayed && parts_.follower.vanished())
+    co_return fail(ErrorCode::configuration, parts_.follower.trouble());
   co_return replayed;
 }
 
-/// Where no newer snapshot is needed, because the log can be read after all, it just goes on. Else
-/// everything that waits for an outcome, a fold or a barrier goes on with the newer state; commands
-/// whose fate the snapshot hides are told so (docs/design.md, 4d).
-rt::Task<Result<void>> ClusterEngine::reload() {
-  auto loaded = co_await snapshotter_.load_newest();
+/// Requests that wait go on with the newer state, and commands whose fate the snapshot hides are
+/// told so. No newer snapshot is needed if the log turns out to be readable after all.
+rt::Task<Result<void>> LogPoller::reload() {
+  auto loaded = co_await parts_.snapshotter.load_newest();
   if (!loaded) co_return std::unexpected(loaded.error());
   if (!*loaded) {
-    auto found = co_await follower_.read_next();
+    auto found = co_await parts_.follower.read_next();
     if (found) co_return Result<void>{};
-    co_return fail(ErrorCode::unavailable,
-                   "no snapshot from position " + std::to_string(follower_.next().value) +
-                       " on is there, and the log cannot be read on either (" +
-                       describe(found.error()) + "); see weir verify");
+    auto floor = co_await parts_.log.read_floor();
+    co_return fail(
+        floor && *floor > parts_.follower.next() ? ErrorCode::corrupt : ErrorCode::unavailable,
+        "no snapshot from position " + std::to_string(parts_.follower.next().value) +
+            " on is there, and the log cannot be read on either (" + describe(found.error()) +
+            "); see weir verify");
   }
-  decisions_.record(parts_.loop.now(), DecisionKind::fold,
-                    {static_cast<std::int64_t>(follower_.next().value), -1, 0});
-  proposer_.reloaded();
-  membership_.reloaded();
-  std::ignore = follower_.mutable_state().take_changed_partitions();
-  fetcher_.wake_all();
-  sequences_.on_all_changed();
-  follower_.progress().notify_all();
+  parts_.decisions.record(parts_.loop.now(), DecisionKind::fold,
+                          {static_cast<std::int64_t>(parts_.follower.next().value), -1, 0});
+  parts_.after_reload();
+  parts_.follower.progress().notify_all();
   co_return Result<void>{};
 }
 
-bool ClusterEngine::clients_at_work() const {
+bool LogPoller::clients_at_work() const {
   return asked_at_ > MonoTime{} && parts_.loop.now() - asked_at_ < kAtWork;
 }
 
-/// Never so rare that a broker that joins would take our silence for death before we noticed it.
-Duration ClusterEngine::poll_pace() const {
-  bool parked = fetcher_.parked() > 0 || groups_.parked() > 0;
-  Duration pace = parked ? std::max(poll_step_, options_.poll_busy) : options_.poll_quiet;
+/// The pause is never so long that a new broker could expire us before we have noticed it.
+Duration LogPoller::pause() const {
+  bool parked = parts_.requests_parked();
+  Duration pace = parked ? std::max(busy_pause_, options_.poll_busy) : options_.poll_quiet;
   if (!parked && !clients_at_work()) pace = options_.poll_idle.value_or(pace);
-  if (membership_.alone())
-    pace = parked || parts_.witness ? options_.poll_alone : options_.poll_alone * 2;
+  if (parts_.membership.alone())
+    pace =
+        parked || parts_.membership.has_witness() ? options_.poll_alone : options_.poll_alone * 2;
   // A broker with peers reads the log anyway when it vouches.
-  return std::min(pace, options_.session_timeout / (membership_.alone() ? 3 : 2));
+  return std::min(pace, options_.session_timeout / (parts_.membership.alone() ? 3 : 2));
 }
 
 /// Where each look costs money, looks that find nothing make the next ones rarer.
-void ClusterEngine::adapt_poll(bool found) {
-  if (!pacer_.active()) return;
-  poll_step_ = found ? options_.poll_busy
-                     : std::min(std::max(poll_step_, options_.poll_busy) * 2, options_.poll_quiet);
+void LogPoller::adapt_pause(bool found) {
+  if (!parts_.pacer.active()) return;
+  busy_pause_ = found
+                    ? options_.poll_busy
+                    : std::min(std::max(busy_pause_, options_.poll_busy) * 2, options_.poll_quiet);
 }
 
-/// Looks for entries of other brokers.
-rt::Task<void> ClusterEngine::poll() {
+rt::Task<void> LogPoller::run() {
   MonoTime looked = parts_.loop.now();
   MonoTime tail_checked = looked;
   while (!stopping_) {
     MonoTime now = parts_.loop.now();
-    // Where looks cost money, what else reads the log, or writes it, says as much as one.
+    // Where looks cost money, any other read or write of the log counts as one.
     MonoTime due =
-        (pacer_.active() ? std::max(looked, follower_.last_read()) : looked) + poll_pace();
-    if (follower_.truncated()) due = looked + options_.poll_quiet;
+        (parts_.pacer.active() ? std::max(looked, parts_.follower.last_read()) : looked) + pause();
+    if (parts_.follower.read_failed()) due = std::min(due, looked + options_.poll_quiet);
+    if (parts_.follower.truncated()) due = looked + options_.poll_quiet;
     if (now < due) {
-      // Not to the end at once: a fetch that is parked meanwhile wants a faster pace.
-      co_await stop_.wait_until(std::min(due, now + options_.poll_quiet));
+      // Wait in pieces, because a fetch that is parked meanwhile shortens the pause.
+      co_await wake_.wait_until(std::min(due, now + options_.poll_quiet));
       continue;
     }
     looked = now;
-    if (!follower_.halted().empty()) continue;
-    if (follower_.truncated()) {
+    if (!parts_.follower.halted().empty()) continue;
+    if (parts_.follower.vanished()) co_await parts_.follower.check_tail();
+    if (parts_.follower.truncated()) {
       auto reloaded = co_await reload();
       if (!reloaded) parts_.logger.error("reload_failed", {{"error", describe(reloaded.error())}});
       continue;
     }
-    auto found = co_await follower_.read_next();
-    adapt_poll(found && *found);
-    while (found && *found && !stopping_) found = co_await follower_.read_next();
+    auto found = co_await parts_.follower.read_next();
+    adapt_pause(found && *found);
+    while (found && *found && !stopping_) found = co_await parts_.follower.read_next();
     if (!found) parts_.logger.warn("log_read_failed", {{"error", describe(found.error())}});
     if (parts_.loop.now() - tail_checked >= options_.tail_check) {
       tail_checked = parts_.loop.now();
-      co_await follower_.check_tail();
+      co_await parts_.follower.check_tail();
     }
   }
+}
+
+void LogPoller::stop() {
+  stopping_ = true;
+  wake();
 }
 
 }  // namespace weir::engine

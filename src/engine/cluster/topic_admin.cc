@@ -1,86 +1,73 @@
-// ClusterEngine, the part that changes topics, configurations and producer ids: each call becomes
-// one command, or a few where it is large, and its items take their outcomes from the fold.
-#include <algorithm>
+#include "engine/cluster/topic_admin.h"
 
-#include "base/narrow.h"
-#include "engine/cluster_engine.h"
+#include <algorithm>
+#include <utility>
+
 #include "engine/limits.h"
+#include "engine/log/outcomes.h"
 #include "state/commands/advance_start.h"
-#include "state/commands/allocate_producer_ids.h"
 #include "state/commands/alter_configs.h"
 #include "state/commands/create_partitions.h"
 #include "state/commands/create_topics.h"
 #include "state/commands/delete_topics.h"
-#include "state/commands/expire_broker.h"
-#include "state/commands/raise_feature_level.h"
 
 namespace weir::engine {
 
 namespace {
 
-/// Gives each of `items` (from `first` on, `count` of them) its part of a command's outcome.
-template <class Out, class OnValue>
-void spread(const Result<state::CommandOutcome>& outcome, std::vector<Out>& items,
-            std::size_t first, std::size_t count, OnValue on_value) {
-  for (std::size_t i = 0; i < count; ++i) {
-    Out& item = items[first + i];
-    if (!outcome) {
-      item.failure = outcome.error();
-    } else if (outcome->refusal != Refusal::none || i >= outcome->items.size()) {
-      item.refusal = outcome->refusal == Refusal::none ? Refusal::malformed : outcome->refusal;
-    } else {
-      item.refusal = outcome->items[i].refusal;
-      on_value(item, outcome->items[i].value);
-    }
-  }
-}
+void ignore(api::Outcome&, std::int64_t) {}
 
-void ignore(Outcome&, std::int64_t) {}
-
-/// Of a command that has no items.
-Outcome whole(const Result<state::CommandOutcome>& outcome) {
-  if (!outcome) return {.failure = outcome.error()};
-  return {.refusal = outcome->refusal};
-}
-
-/// Proposes `items` as commands of at most kTopicsPerCommandMax items each, which `fill` adds one
-/// by one, and gives each its outcome. All arguments belong to the awaiting coroutine.
+/// Proposes `items`, which `fill` adds one by one, as commands of at most kTopicsPerCommandMax
+/// items and kCommandBytesMax each, and gives each its outcome. All arguments belong to the
+/// awaiting coroutine.
 template <class Command, class Item, class Out, class Fill, class OnValue>
 rt::Task<void> propose_all(Proposer& proposer, std::vector<Item>& items, std::vector<Out>& outcomes,
                            MonoTime deadline, Fill fill, OnValue on_value) {
-  for (std::size_t first = 0; first < items.size(); first += kTopicsPerCommandMax) {
-    std::size_t count = std::min(kTopicsPerCommandMax, items.size() - first);
+  std::size_t count_max = kTopicsPerCommandMax;
+  for (std::size_t first = 0; first < items.size();) {
+    const std::size_t count = std::min(count_max, items.size() - first);
     Command command;
     for (std::size_t i = first; i < first + count; ++i) fill(command, items[i], outcomes[i]);
-    auto outcome = co_await proposer.propose(make_proposal(command), deadline);
-    spread(outcome, outcomes, first, count, on_value);
+    Proposal proposal = make_proposal(std::exchange(command, {}));
+    if (proposal.body.size() > kCommandBytesMax && count > 1) {
+      count_max = count / 2;
+      continue;
+    }
+    auto outcome = co_await proposer.propose(std::move(proposal), deadline);
+    for (std::size_t i = 0; i < count; ++i) {
+      Out& out = outcomes[first + i];
+      static_cast<api::Outcome&>(out) = item_outcome(outcome, i);
+      if (outcome && outcome->refusal == api::Refusal::none && i < outcome->items.size())
+        on_value(out, outcome->items[i].value);
+    }
+    first += count;
+    count_max = std::min(count_max * 2, kTopicsPerCommandMax);
   }
 }
 
 }  // namespace
 
-rt::Task<std::vector<CreateTopicOutcome>> ClusterEngine::create_topics(std::vector<NewTopic> topics,
-                                                                       MonoTime deadline) {
-  std::vector<CreateTopicOutcome> outcomes(topics.size());
-  auto fill = [this](state::command::CreateTopics& command, NewTopic& topic,
-                     CreateTopicOutcome& outcome) {
+rt::Task<std::vector<api::CreateTopicOutcome>> TopicAdmin::create_topics(
+    std::vector<api::NewTopic> topics, MonoTime deadline) {
+  std::vector<api::CreateTopicOutcome> outcomes(topics.size());
+  auto fill = [this](state::command::CreateTopics& command, const api::NewTopic& topic,
+                     api::CreateTopicOutcome& outcome) {
     auto& out = command.topics.emplace_back();
-    out.name = std::move(topic.name);
-    out.topic_id = outcome.id = parts_.random.id128<TopicId>();
+    out.name = topic.name;
+    out.topic_id = outcome.id = random_.id128<TopicId>();
     out.partitions = topic.partitions;
     out.replication_factor = topic.replication_factor;
-    for (auto& [key, value] : topic.configs)
-      out.configs.push_back({std::move(key), std::move(value)});
+    for (const auto& [key, value] : topic.configs) out.configs.push_back({key, value});
   };
   co_await propose_all<state::command::CreateTopics>(proposer_, topics, outcomes, deadline, fill,
                                                      ignore);
   co_return outcomes;
 }
 
-rt::Task<std::vector<Outcome>> ClusterEngine::delete_topics(std::vector<TopicId> topics,
-                                                            MonoTime deadline) {
-  std::vector<Outcome> outcomes(topics.size());
-  auto fill = [](state::command::DeleteTopics& command, TopicId id, Outcome&) {
+rt::Task<std::vector<api::Outcome>> TopicAdmin::delete_topics(std::vector<TopicId> topics,
+                                                              MonoTime deadline) {
+  std::vector<api::Outcome> outcomes(topics.size());
+  auto fill = [](state::command::DeleteTopics& command, TopicId id, api::Outcome&) {
     command.topic_ids.push_back(id);
   };
   co_await propose_all<state::command::DeleteTopics>(proposer_, topics, outcomes, deadline, fill,
@@ -88,10 +75,11 @@ rt::Task<std::vector<Outcome>> ClusterEngine::delete_topics(std::vector<TopicId>
   co_return outcomes;
 }
 
-rt::Task<std::vector<Outcome>> ClusterEngine::create_partitions(std::vector<GrowTopic> topics,
-                                                                MonoTime deadline) {
-  std::vector<Outcome> outcomes(topics.size());
-  auto fill = [](state::command::CreatePartitions& command, const GrowTopic& topic, Outcome&) {
+rt::Task<std::vector<api::Outcome>> TopicAdmin::create_partitions(
+    std::vector<api::GrowTopic> topics, MonoTime deadline) {
+  std::vector<api::Outcome> outcomes(topics.size());
+  auto fill = [](state::command::CreatePartitions& command, const api::GrowTopic& topic,
+                 api::Outcome&) {
     auto& out = command.topics.emplace_back();
     out.topic_id = topic.id;
     out.partitions = topic.partitions;
@@ -101,97 +89,46 @@ rt::Task<std::vector<Outcome>> ClusterEngine::create_partitions(std::vector<Grow
   co_return outcomes;
 }
 
-rt::Task<std::vector<Outcome>> ClusterEngine::alter_configs(std::vector<AlterConfig> changes,
-                                                            MonoTime deadline) {
-  std::vector<Outcome> outcomes(changes.size());
-  auto fill = [](state::command::AlterConfigs& command, AlterConfig& change, Outcome&) {
+rt::Task<std::vector<api::Outcome>> TopicAdmin::alter_configs(std::vector<api::AlterConfig> changes,
+                                                              MonoTime deadline) {
+  std::vector<api::Outcome> outcomes(changes.size());
+  auto fill = [](state::command::AlterConfigs& command, const api::AlterConfig& change,
+                 api::Outcome&) {
     auto& out = command.resources.emplace_back();
     out.resource_type = static_cast<std::int8_t>(change.resource);
-    out.resource_name = std::move(change.name);
+    out.resource_name = change.name;
     out.guard_version = change.guard_version;
-    for (auto& [key, value] : change.changes)
-      out.changes.push_back({std::move(key), std::move(value)});
+    for (const auto& [key, value] : change.changes) out.changes.push_back({key, value});
   };
   co_await propose_all<state::command::AlterConfigs>(proposer_, changes, outcomes, deadline, fill,
                                                      ignore);
   co_return outcomes;
 }
 
-rt::Task<std::vector<DeleteRecordsOutcome>> ClusterEngine::delete_records(
-    std::vector<DeleteRecordsItem> items, MonoTime deadline) {
-  std::vector<DeleteRecordsOutcome> outcomes(items.size());
+rt::Task<std::vector<api::DeleteRecordsOutcome>> TopicAdmin::delete_records(
+    std::vector<api::DeleteRecordsItem> items, MonoTime deadline) {
+  std::vector<api::DeleteRecordsOutcome> outcomes(items.size());
   // "Up to the high watermark" means the one that is true now, not the one that this broker happens
   // to have folded.
   auto proved = co_await follower_.barrier(deadline);
   if (!proved) {
-    for (DeleteRecordsOutcome& outcome : outcomes) outcome.failure = proved.error();
+    for (api::DeleteRecordsOutcome& outcome : outcomes) outcome.failure = proved.error();
     co_return outcomes;
   }
-  auto fill = [this](state::command::AdvanceStart& command, const DeleteRecordsItem& item,
-                     DeleteRecordsOutcome&) {
+  auto fill = [this](state::command::AdvanceStart& command, const api::DeleteRecordsItem& item,
+                     api::DeleteRecordsOutcome&) {
     auto info = follower_.state().partition(item.at);
     auto& out = command.partitions.emplace_back();
     out.topic_id = item.at.topic;
     out.partition = item.at.partition.value;
     out.start_offset = item.before.value >= 0 || !info ? item.before.value : info->end.value;
   };
-  auto note_start = [](DeleteRecordsOutcome& out, std::int64_t start) {
+  auto note_start = [](api::DeleteRecordsOutcome& out, std::int64_t start) {
     out.log_start = Offset(start);
   };
   co_await propose_all<state::command::AdvanceStart>(proposer_, items, outcomes, deadline, fill,
                                                      note_start);
   co_return outcomes;
-}
-
-rt::Task<Outcome> ClusterEngine::raise_feature_level(FeatureLevel level, MonoTime deadline) {
-  state::command::RaiseFeatureLevel command;
-  command.feature_level = level.value;
-  co_return whole(co_await proposer_.propose(make_proposal(command), deadline));
-}
-
-rt::Task<Outcome> ClusterEngine::expire_broker(NodeId node, MonoTime deadline) {
-  auto proved = co_await follower_.barrier(deadline);
-  if (!proved) co_return Outcome{.failure = proved.error()};
-  std::vector<state::command::ExpireBroker> commands;
-  for (const state::BrokerInfo& broker : follower_.state().brokers()) {
-    if (broker.node_id != node) continue;
-    auto& command = commands.emplace_back();
-    command.incarnation = Uuid::from_bytes(broker.incarnation.view());
-    command.voucher_position = narrow<std::int64_t>(broker.last_sign.value);
-  }
-  if (commands.empty()) co_return Outcome{.refusal = Refusal::not_found};
-  Outcome outcome;
-  for (const auto& command : commands) {
-    outcome = whole(co_await proposer_.propose(make_proposal(command), deadline));
-    if (!outcome.ok()) break;
-  }
-  co_return outcome;
-}
-
-rt::Task<Result<ProducerId>> ClusterEngine::new_producer_id(MonoTime deadline) {
-  while (producer_ids_next_ >= producer_ids_end_) {
-    if (stopping_) co_return fail(ErrorCode::cancelled, "the broker is stopping");
-    if (taking_producer_ids_) {
-      if (!co_await producer_ids_taken_.wait_until(deadline))
-        co_return fail(ErrorCode::timed_out, "no producer ids were allocated in time");
-      continue;
-    }
-    taking_producer_ids_ = true;
-    state::command::AllocateProducerIds command;
-    command.count = kProducerIdBlock;
-    auto outcome = co_await proposer_.propose(make_proposal(command), deadline);
-    taking_producer_ids_ = false;
-    producer_ids_taken_.notify_all();
-    if (!outcome) co_return std::unexpected(outcome.error());
-    if (outcome->refusal != Refusal::none || outcome->items.empty())
-      co_return fail(ErrorCode::unavailable, "the cluster gave out no producer ids: " +
-                                                 std::string(to_string(outcome->refusal)));
-    producer_ids_next_ = ProducerId(outcome->items.front().value);
-    producer_ids_end_ = ProducerId(producer_ids_next_.value + kProducerIdBlock);
-  }
-  ProducerId id = producer_ids_next_;
-  producer_ids_next_ = id.next();
-  co_return id;
 }
 
 }  // namespace weir::engine

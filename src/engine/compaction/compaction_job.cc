@@ -8,16 +8,27 @@
 #include "engine/limits.h"
 #include "engine/maintenance/merge_plan.h"
 
+#include "engine/maintenance/topic_cursor.h"
+
 namespace weir::engine {
 
 namespace {
 std::uint64_t gather_bytes_max(const JobContext& context) {
-  return std::min<std::uint64_t>(kCompactionGatherBytes, context.rules().merge_segment_bytes);
+  return std::min<std::uint64_t>(kCompactionGatherBytes, piece_bytes_max(context));
 }
 
-/// Sources of small partitions that are held at once, in memory.
+/// The memory for the sources of small partitions that are held at once.
 std::uint64_t pass_bytes_max(const JobContext& context) {
-  return std::max<std::uint64_t>(read_bytes_max(context), context.rules().merge_pass_bytes / 2);
+  const MaintenanceOptions& rules = context.rules();
+  const std::size_t half = (rules.merge_pass_bytes + rules.merge_borrow_bytes) / 2;
+  return std::max<std::uint64_t>(read_bytes_max(context), std::min(half, rules.merge_pass_bytes));
+}
+
+/// The largest size of one decompressed batch. A merge's pass has an eighth of the broker's memory,
+/// which is more than Produce lets into a compacted topic.
+std::size_t records_bytes_max(const MaintenanceOptions& rules) {
+  constexpr std::size_t kLeast = 8u << 20;
+  return std::clamp(rules.merge_pass_bytes, kLeast, record::limits::records_bytes_max);
 }
 
 std::int64_t unmerged_lag_ms(const MaintenanceOptions& rules) {
@@ -35,9 +46,9 @@ CompactionJob::CompactionJob(JobContext& context)
           context.metrics.counter("weir_compaction_records_kept_total", "Records that stayed")),
       unkeyed_dropped_(context.metrics.counter("weir_compaction_unkeyed_records_total",
                                                "Records without key that compaction dropped")),
-      unreadable_kept_(context.metrics.counter(
-          "weir_compaction_unreadable_batches_total",
-          "Batches that compaction kept as they are because their records do not parse")),
+      unreadable_kept_(context.metrics.counter("weir_compaction_unreadable_batches_total",
+                                               "Batches that compaction kept as they are because "
+                                               "their records do not parse or are too large")),
       read_bytes_(context.metrics.counter("weir_compaction_read_bytes_total",
                                           "Bytes that compaction read")),
       written_bytes_(context.metrics.counter("weir_compaction_written_bytes_total",
@@ -55,54 +66,58 @@ rt::Task<Result<bool>> CompactionJob::run_once() {
   dirty_bytes_ = 0;
   more_ = false;
   Result<void> done;
-  std::string from;
+  TopicCursor topics;
   std::size_t looked = 0;
   while (done && context_.may_go_on()) {
     if (++looked % kPartitionsPerSlice == 0) co_await rt::yield(context_.loop);
-    std::optional<state::TopicInfo> topic;
-    context_.state().visit_topics(from, [&](const state::TopicInfo& found) {
-      topic = found;
-      return false;
-    });
+    std::optional<api::TopicInfo> topic = topics.next(context_.state());
     if (!topic) break;
-    from = topic->name + '\0';
-    std::optional<compaction::Settings> settings = rules_.of(context_.state(), *topic, [&] {
-      return compaction_rules(context_.configs, context_.state(), *topic);
-    });
+    std::optional<compaction::Settings> settings = compaction_rules(rules_of(context_, *topic));
     if (!settings) continue;
     settings->dirty_bytes_min = context_.rules().compaction_dirty_bytes_min;
-    done = co_await look_at(*topic, *settings);
+    done = co_await compact_topic(*topic, *settings);
   }
   if (done) done = co_await compact_small();
-  if (done) done = co_await flush();
+  if (done) done = co_await write_gathered();
   due_bytes_.set(narrow<std::int64_t>(dirty_bytes_));
-  failing_.set(narrow<std::int64_t>(left_alone_.size()));
+  failing_.set(narrow<std::int64_t>(postponed_.size()));
   // Idle brokers keep no memory for it.
   map_.reset();
   small_.clear();
-  small_bytes_ = gathered_bytes_ = 0;
+  small_bytes_ = gathered_bytes_ = gathered_spans_ = 0;
   gathered_.clear();
   if (!done) co_return std::unexpected(done.error());
   co_return more_;
 }
 
-rt::Task<Result<void>> CompactionJob::look_at(const state::TopicInfo& topic,
-                                              const compaction::Settings& settings) {
+rt::Task<Result<void>> CompactionJob::compact_topic(const api::TopicInfo& topic,
+                                                    const compaction::Settings& settings) {
   const std::uint64_t memory_weight = memory_weight_of(context_, topic);
+  const std::int64_t extent_ms = extent_ms_max(context_, topic);
+  const api::SettingsVersion judged_by = api::settings_version(context_.state(), topic.id);
   for (std::int32_t p = 0; p < topic.partitions && context_.may_go_on(); ++p) {
     if (p % static_cast<std::int32_t>(kPartitionsPerSlice) ==
         static_cast<std::int32_t>(kPartitionsPerSlice) - 1)
       co_await rt::yield(context_.loop);
-    state::PartitionRef at{topic.id, PartitionIndex(p)};
-    if (!is_mine(context_, at) || waits(at)) continue;
-    auto plan = plan_compaction(context_.state(), at, settings,
-                                {context_.loop.wall_now(), unmerged_lag_ms(context_.rules())});
+    api::PartitionRef at{topic.id, PartitionIndex(p)};
+    if (!is_mine(context_, at) || is_postponed(at)) continue;
+    const auto make_plan = [&] {
+      auto made =
+          plan_compaction(context_.state(), at, settings,
+                          {context_.loop.wall_now(), unmerged_lag_ms(context_.rules()), extent_ms});
+      if (!made) return made;
+      made->judged_by = judged_by;
+      made->memory_weight = memory_weight;
+      made->pass.records_bytes_max = records_bytes_max(context_.rules());
+      return made;
+    };
+    auto plan = make_plan();
     if (!plan) continue;
     dirty_bytes_ += plan->dirty_bytes;
-    plan->memory_weight = memory_weight;
     const std::uint64_t memory = memory_of(plan->spans.size(), plan->bytes, memory_weight);
     if (memory > read_bytes_max(context_)) {
-      WEIR_CO_TRY(co_await compact_one(*plan, nullptr));
+      plan.reset();
+      WEIR_CO_TRY(co_await compact_large(make_plan));
       continue;
     }
     if (small_bytes_ + memory > pass_bytes_max(context_)) WEIR_CO_TRY(co_await compact_small());
@@ -125,10 +140,25 @@ rt::Task<Result<void>> CompactionJob::compact_small() {
   WEIR_CO_TRY(co_await source.load(spans));
   read_bytes_.add(source.bytes_read());
   for (const CompactionPlan& plan : plans) WEIR_CO_TRY(co_await compact_one(plan, &source));
-  co_return co_await flush();
+  co_return co_await write_gathered();
 }
 
-/// Errors: of the store and the log. What is wrong with the partition stays with it.
+rt::Task<Result<void>> CompactionJob::compact_large(
+    std::function<std::optional<CompactionPlan>()> make_plan) {
+  std::optional<CompactionPlan> plan;
+  {
+    const auto turn = co_await context_.turn->take();
+    plan = make_plan();
+    if (!plan) co_return Result<void>{};
+    held_ = {plan->at, plan->pass.dirty_end};
+  }
+  Result<void> done = co_await compact_one(*plan, nullptr);
+  if (done) done = co_await write_gathered();
+  held_ = {};
+  co_return done;
+}
+
+/// Fails only if the store or the log does. A fault of the partition postpones that one alone.
 rt::Task<Result<void>> CompactionJob::compact_one(const CompactionPlan& plan,
                                                   const SpanSource* loaded) {
   if (!context_.may_go_on()) co_return Result<void>{};
@@ -143,7 +173,7 @@ rt::Task<Result<void>> CompactionJob::compact_one(const CompactionPlan& plan,
     unkeyed_dropped_.add(compactor.stats().unkeyed_dropped);
     unreadable_kept_.add(compactor.stats().unreadable_kept);
     if (!compactor.whole()) more_ = true;
-    left_alone_.erase(plan.at);
+    postponed_.erase(plan.at);
     co_return Result<void>{};
   }
   bool of_the_partition = done.error().is(ErrorCode::corrupt) ||
@@ -154,7 +184,7 @@ rt::Task<Result<void>> CompactionJob::compact_one(const CompactionPlan& plan,
   // that yet; the next round looks again.
   const auto proved =
       co_await context_.follower.barrier(context_.loop.now() + kCompactionProofWait);
-  if (proved && is_current(plan)) leave_alone(plan.at, done.error());
+  if (proved && is_current(plan)) postpone(plan.at, done.error());
   co_return Result<void>{};
 }
 
@@ -165,31 +195,34 @@ rt::Task<Result<void>> CompactionJob::compact_runs(PartitionCompactor& compactor
     auto run = co_await compactor.next();
     if (!run) co_return std::unexpected(run.error());
     if (!*run) co_return Result<void>{};
-    state::PartitionRef at = (*run)->replacement.at;
-    const bool full = gathered_bytes_ + (*run)->bytes > gather_bytes_max(context_) ||
-                      gathered_.size() >= kRunsPerReplacementMax;
-    if (full || ((*run)->last && !first)) WEIR_CO_TRY(co_await flush());
+    api::PartitionRef at = (*run)->replacement.at;
+    const std::size_t spans = (*run)->replacement.spans.size();
+    const bool full =
+        gathered_bytes_ + (*run)->bytes > gather_bytes_max(context_) ||
+        !fits_one_command({.runs = gathered_.size() + 1, .spans = gathered_spans_ + spans});
+    if (full || ((*run)->last && !first)) WEIR_CO_TRY(co_await write_gathered());
     // Behind a run that was refused nothing may go: it could be the tombstone of what is still
     // there.
     if (refused_.contains(at)) co_return Result<void>{};
     first = false;
+    gathered_spans_ += spans;
     gathered_bytes_ += (*run)->bytes;
     gathered_.push_back(std::move((*run)->replacement));
   }
 }
 
-rt::Task<Result<void>> CompactionJob::flush() {
+rt::Task<Result<void>> CompactionJob::write_gathered() {
   std::vector<ReplacementRun> runs = std::exchange(gathered_, {});
-  gathered_bytes_ = 0;
+  gathered_bytes_ = gathered_spans_ = 0;
   if (runs.empty()) co_return Result<void>{};
-  std::vector<state::PartitionRef> partitions;
+  std::vector<api::PartitionRef> partitions;
   partitions.reserve(runs.size());
   for (const ReplacementRun& run : runs) partitions.push_back(run.at);
   auto outcome = co_await commit_replacement(context_, std::move(runs));
   if (!outcome) co_return std::unexpected(outcome.error());
   written_bytes_.add(outcome->segment_bytes);
   for (std::size_t i = 0; i < partitions.size(); ++i) {
-    if (outcome->runs[i] == Refusal::none) continue;
+    if (outcome->runs[i] == api::Refusal::none) continue;
     // A merge or a deletion was faster; the next round looks again.
     refused_runs_.add();
     refused_.insert(partitions[i]);
@@ -197,8 +230,9 @@ rt::Task<Result<void>> CompactionJob::flush() {
   co_return Result<void>{};
 }
 
-/// Whether the partition still has the spans of the plan.
+/// Whether the partition still has the spans and the settings of the plan.
 bool CompactionJob::is_current(const CompactionPlan& plan) const {
+  if (api::settings_version(context_.state(), plan.at.topic) != plan.judged_by) return false;
   Hash128 sum;
   for (const Hash128& digest : plan.digests) sum += digest;
   const state::SpanInfo& last = plan.spans.back();
@@ -206,15 +240,15 @@ bool CompactionJob::is_current(const CompactionPlan& plan) const {
                                        Offset(last.base.value + last.records)) == sum;
 }
 
-bool CompactionJob::waits(const state::PartitionRef& at) {
-  auto found = left_alone_.find(at);
-  return found != left_alone_.end() && context_.loop.now() < found->second;
+bool CompactionJob::is_postponed(const api::PartitionRef& at) {
+  auto found = postponed_.find(at);
+  return found != postponed_.end() && context_.loop.now() < found->second;
 }
 
-void CompactionJob::leave_alone(const state::PartitionRef& at, const Error& error) {
-  if (left_alone_.size() >= kCompactionFailuresMax) left_alone_.clear();
-  left_alone_[at] = context_.loop.now() + kCompactionRetryAfter;
-  const state::TopicInfo* topic = context_.state().topic(at.topic);
+void CompactionJob::postpone(const api::PartitionRef& at, const Error& error) {
+  if (postponed_.size() >= kCompactionFailuresMax) postponed_.clear();
+  postponed_[at] = context_.loop.now() + kCompactionRetryAfter;
+  const api::TopicInfo* topic = context_.state().topic(at.topic);
   context_.logger.error("compaction_failed", {{"topic", topic ? topic->name : at.topic.hex()},
                                               {"partition", at.partition.value},
                                               {"error", describe(error)},

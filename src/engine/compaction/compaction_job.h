@@ -6,13 +6,15 @@
 // never holds up the others, and it is never skipped for good.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <vector>
 
 #include "compaction/key_map.h"
 #include "engine/compaction/partition_compactor.h"
-#include "engine/jobs/job.h"
+#include "engine/maintenance/held_spans.h"
+#include "engine/maintenance/job_context.h"
 
 namespace weir::engine {
 
@@ -22,34 +24,37 @@ class CompactionJob final : public Job {
   std::string_view name() const override { return "compaction"; }
   Duration period() const override { return context_.rules().compaction_interval; }
   rt::Task<Result<bool>> run_once() override;
+  const HeldSpans& held() const { return held_; }
 
  private:
-  rt::Task<Result<void>> look_at(const state::TopicInfo& topic,
-                                 const compaction::Settings& settings);
+  rt::Task<Result<void>> compact_topic(const api::TopicInfo& topic,
+                                       const compaction::Settings& settings);
   rt::Task<Result<void>> compact_small();
+  rt::Task<Result<void>> compact_large(std::function<std::optional<CompactionPlan>()> make_plan);
   rt::Task<Result<void>> compact_one(const CompactionPlan& plan, const SpanSource* loaded);
   rt::Task<Result<void>> compact_runs(PartitionCompactor& compactor);
-  rt::Task<Result<void>> flush();
+  rt::Task<Result<void>> write_gathered();
   bool is_current(const CompactionPlan& plan) const;
-  bool waits(const state::PartitionRef& at);
-  void leave_alone(const state::PartitionRef& at, const Error& error);
+  bool is_postponed(const api::PartitionRef& at);
+  void postpone(const api::PartitionRef& at, const Error& error);
 
   JobContext& context_;
-  /// Of a round.
+  HeldSpans held_;
+  /// The key map exists only during a round.
   std::optional<compaction::KeyMap> map_;
-  ByTopic<std::optional<compaction::Settings>> rules_;
   std::vector<CompactionPlan> small_;
-  /// In memory.
+  /// The memory that the sources of `small_` will take.
   std::uint64_t small_bytes_ = 0;
   std::vector<ReplacementRun> gathered_;
   std::uint64_t gathered_bytes_ = 0;
+  std::size_t gathered_spans_ = 0;
   /// Partitions of which a run was refused in this round.
-  std::set<state::PartitionRef> refused_;
+  std::set<api::PartitionRef> refused_;
   std::uint64_t dirty_bytes_ = 0;
   bool more_ = false;
 
   /// When a partition that failed may be tried again.
-  std::map<state::PartitionRef, MonoTime> left_alone_;
+  std::map<api::PartitionRef, MonoTime> postponed_;
   Counter& partitions_;
   Counter& records_read_;
   Counter& records_kept_;

@@ -26,23 +26,23 @@ class CompactionJobTest : public testing::ClusterFixture {
   }
   EngineNode& begin(Options with = options()) { return start("a", std::move(with)); }
 
-  PartitionRef make_topic(EngineNode& a, const std::string& name,
-                          std::vector<std::pair<std::string, std::string>> configs = {}) {
+  api::PartitionRef make_topic(EngineNode& a, const std::string& name,
+                               std::vector<std::pair<std::string, std::string>> configs = {}) {
     configs.emplace_back("cleanup.policy", "compact");
     configs.emplace_back("min.cleanable.dirty.ratio", "0.01");
-    std::vector<NewTopic> topics{{name, 1, 1, std::move(configs)}};
+    std::vector<api::NewTopic> topics{{name, 1, 1, std::move(configs)}};
     auto made = get(node("a"), a->create_topics(std::move(topics), soon("a")));
     EXPECT_TRUE(made.front().ok());
     return {made.front().id, PartitionIndex(0)};
   }
   void set_policy(EngineNode& a, const std::string& name, const std::string& policy) {
-    AlterConfig change;
+    api::AlterConfig change;
     change.name = name;
     change.changes.emplace_back("cleanup.policy", policy);
     ASSERT_TRUE(get(node("a"), a->alter_configs({change}, soon("a"))).front().ok());
   }
   using Pair = std::pair<std::optional<std::string>, std::optional<std::string>>;
-  void put(EngineNode& a, PartitionRef at, const std::vector<Pair>& records) {
+  void put(EngineNode& a, api::PartitionRef at, const std::vector<Pair>& records) {
     record::BatchBuilder builder({.codec = codec::Codec::lz4});
     for (const auto& [key, value] : records) {
       record::NewRecord record{.timestamp = WallMillis(1'000)};
@@ -50,14 +50,15 @@ class CompactionJobTest : public testing::ClusterFixture {
       if (value) record.value = as_bytes(*value);
       builder.append(record);
     }
-    ProduceItem item;
+    api::ProduceItem item;
     item.at = at;
     item.batch = std::move(builder).finish().value();
     item.info = record::validate_batch(item.batch.view(), {}).value();
     EXPECT_TRUE(produce("a", a, std::move(item)).ok());
   }
   /// `rounds` values for each of `keys` keys.
-  void fill(EngineNode& a, PartitionRef at, int keys, int rounds, std::size_t value_bytes = 20) {
+  void fill(EngineNode& a, api::PartitionRef at, int keys, int rounds,
+            std::size_t value_bytes = 20) {
     for (int round = 0; round < rounds; ++round) {
       std::vector<Pair> records;
       for (int key = 0; key < keys; ++key)
@@ -72,17 +73,17 @@ class CompactionJobTest : public testing::ClusterFixture {
     with.maintenance.merge_after = 1h;
     with.maintenance.merge_before_compaction = merge_first;
     EngineNode& a = begin(with);
-    PartitionRef at = make_topic(a, "t");
+    api::PartitionRef at = make_topic(a, "t");
     fill(a, at, 3, 10);
     world_.run_for(20s);
     return a->catalog().partition(at)->compacted_to;
   }
   /// "key=value@offset …" as a consumer sees it, from the beginning to the end of the partition.
-  std::string text(EngineNode& a, PartitionRef at, std::size_t value_chars = 1) {
+  std::string text(EngineNode& a, api::PartitionRef at, std::size_t value_chars = 1) {
     std::string out;
     Offset next = a->catalog().partition(at)->start;
     while (next < a->catalog().partition(at)->end) {
-      FetchedPartition fetched = fetch("a", a, at, next);
+      api::FetchedPartition fetched = fetch("a", a, at, next);
       EXPECT_TRUE(fetched.ok());
       Offset before = next;
       for (const SharedBytes& part : fetched.records.parts()) {
@@ -116,7 +117,7 @@ class CompactionJobTest : public testing::ClusterFixture {
 
 TEST_F(CompactionJobTest, a_reader_sees_the_last_value_of_each_key_and_gets_to_the_end) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   fill(a, at, 3, 10);
   put(a, at, {{"gone", std::nullopt}, {"last", "1"}});
   world_.run_for(10s);
@@ -133,7 +134,7 @@ TEST_F(CompactionJobTest, a_reader_sees_the_last_value_of_each_key_and_gets_to_t
 
 TEST_F(CompactionJobTest, runs_only_when_something_is_dirty) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   fill(a, at, 3, 10);
   world_.run_for(10s);
   std::uint64_t before = counted(a, "weir_compaction_partitions_total");
@@ -159,7 +160,7 @@ TEST_F(CompactionJobTest, tombstones_go_and_offsets_of_which_nothing_is_left_are
   // Flushes are too few to be merged, and are old at once.
   with.maintenance.merge_after = 100ms;
   EngineNode& a = begin(with);
-  PartitionRef at = make_topic(a, "t", {{"delete.retention.ms", "2000"}});
+  api::PartitionRef at = make_topic(a, "t", {{"delete.retention.ms", "2000"}});
   put(a, at, {{"a", "1"}, {"b", "1"}});
   put(a, at, {{"a", std::nullopt}, {"b", std::nullopt}});
   world_.run_for(4s);
@@ -178,11 +179,11 @@ TEST_F(CompactionJobTest, tombstones_go_and_offsets_of_which_nothing_is_left_are
 
 TEST_F(CompactionJobTest, many_small_topics_share_segments) {
   EngineNode& a = begin();
-  std::vector<PartitionRef> topics;
+  std::vector<api::PartitionRef> topics;
   for (int i = 0; i < 40; ++i) topics.push_back(make_topic(a, "t" + std::to_string(i)));
-  for (PartitionRef at : topics) fill(a, at, 2, 6);
+  for (api::PartitionRef at : topics) fill(a, at, 2, 6);
   world_.run_for(30s);
-  for (PartitionRef at : topics) ASSERT_EQ(text(a, at), "k0=5@10 k1=5@11");
+  for (api::PartitionRef at : topics) ASSERT_EQ(text(a, at), "k0=5@10 k1=5@11");
   EXPECT_LE(segments(), 8u);
   expect_clean_bucket();
 }
@@ -191,7 +192,7 @@ TEST_F(CompactionJobTest, keys_that_do_not_fit_into_memory_take_several_runs) {
   Options with = options();
   with.maintenance.compaction_memory_bytes = 20 * 8;
   EngineNode& a = begin(with);
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   fill(a, at, 30, 4);
   world_.run_for(20s);
   std::string expected;
@@ -208,7 +209,7 @@ TEST_F(CompactionJobTest, a_large_partition_streams_through_in_several_segments)
   with.maintenance.merge_segment_bytes = 2u << 20;
   with.maintenance.merge_spans_min = 1'000;
   EngineNode& a = begin(with);
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   rt::SeededRandom random(5);
   for (int i = 0; i < 60; ++i) {
     // Incompressible, so that the partition is larger than what is read at once.
@@ -229,7 +230,7 @@ TEST_F(CompactionJobTest, damage_in_one_partition_does_not_hold_up_the_others) {
   Options with = options();
   with.maintenance.merge_spans_min = 1'000;
   EngineNode& a = begin(with);
-  PartitionRef bad = make_topic(a, "bad"), good = make_topic(a, "good");
+  api::PartitionRef bad = make_topic(a, "bad"), good = make_topic(a, "good");
   fill(a, bad, 2, 3);
   state::SpanInfo span;
   a->follower().state().visit_spans(bad, Offset(0), [&](const state::SpanInfo& found) {
@@ -250,9 +251,9 @@ TEST_F(CompactionJobTest, damage_in_one_partition_does_not_hold_up_the_others) {
 
 TEST_F(CompactionJobTest, the_policy_may_change_in_both_directions) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   set_policy(a, "t", "delete");
-  AlterConfig keep;
+  api::AlterConfig keep;
   keep.name = "t";
   keep.changes.emplace_back("retention.ms", "-1");
   ASSERT_TRUE(get(node("a"), a->alter_configs({keep}, soon("a"))).front().ok());
@@ -272,7 +273,7 @@ TEST_F(CompactionJobTest, the_policy_may_change_in_both_directions) {
 
 TEST_F(CompactionJobTest, idempotent_producers_go_on_after_their_batches_were_compacted_away) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   auto id = get(node("a"), a->new_producer_id(soon("a")));
   ASSERT_TRUE(id.has_value());
   auto send = [&](std::int32_t sequence, const std::string& value) {
@@ -280,7 +281,7 @@ TEST_F(CompactionJobTest, idempotent_producers_go_on_after_their_batches_were_co
         {.producer_id = *id, .producer_epoch = ProducerEpoch(0), .base_sequence = sequence});
     builder.append(
         {.timestamp = WallMillis(1'000), .key = as_bytes("k"), .value = as_bytes(value)});
-    ProduceItem item;
+    api::ProduceItem item;
     item.at = at;
     item.batch = std::move(builder).finish().value();
     item.info = record::validate_batch(item.batch.view(), {}).value();

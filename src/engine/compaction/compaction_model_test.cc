@@ -45,12 +45,13 @@ class CompactionModelTest : public testing::ClusterFixture {
   void run_seed(std::uint64_t seed) {
     rt::SeededRandom random(seed);
     for (const char* host : {"a", "b"}) engines_[host] = &start(host, fast(host));
-    std::vector<NewTopic> topics{{"t",
-                                  2,
-                                  1,
-                                  {{"cleanup.policy", "compact"},
-                                   {"delete.retention.ms", std::to_string(kDeleteRetention / 1ms)},
-                                   {"min.cleanable.dirty.ratio", "0.01"}}}};
+    std::vector<api::NewTopic> topics{
+        {"t",
+         2,
+         1,
+         {{"cleanup.policy", "compact"},
+          {"delete.retention.ms", std::to_string(kDeleteRetention / 1ms)},
+          {"min.cleanable.dirty.ratio", "0.01"}}}};
     auto made = get(node("a"), (*engines_["a"])->create_topics(std::move(topics), soon("a")));
     ASSERT_TRUE(made.front().ok());
     topic_ = made.front().id;
@@ -90,7 +91,7 @@ class CompactionModelTest : public testing::ClusterFixture {
   }
 
   void write(const std::string& host, rt::Random& random) {
-    PartitionRef at{topic_, PartitionIndex(static_cast<std::int32_t>(random.below(2)))};
+    api::PartitionRef at{topic_, PartitionIndex(static_cast<std::int32_t>(random.below(2)))};
     record::BatchBuilder builder(
         {.codec = random.below(2) == 0 ? codec::Codec::none : codec::Codec::zstd});
     std::vector<Written> records;
@@ -103,11 +104,11 @@ class CompactionModelTest : public testing::ClusterFixture {
       builder.append(out);
       records.push_back(std::move(record));
     }
-    ProduceItem item;
+    api::ProduceItem item;
     item.at = at;
     item.batch = std::move(builder).finish().value();
     item.info = record::validate_batch(item.batch.view(), {}).value();
-    ProduceOutcome outcome = produce(host, *engines_[host], std::move(item));
+    api::ProduceOutcome outcome = produce(host, *engines_[host], std::move(item));
     ASSERT_TRUE(outcome.ok());
     for (std::size_t i = 0; i < records.size(); ++i) {
       records[i].at = world_.now();
@@ -121,16 +122,16 @@ class CompactionModelTest : public testing::ClusterFixture {
     for (std::int32_t p = 0; p < 2; ++p) check_partition(host, {topic_, PartitionIndex(p)});
   }
 
-  void check_partition(const std::string& host, PartitionRef at) {
+  void check_partition(const std::string& host, api::PartitionRef at) {
     testing::EngineNode& engine = *engines_[host];
     const auto& history = history_[at.partition.value];
-    state::PartitionInfo info = *engine->catalog().partition(at);
+    api::PartitionInfo info = *engine->catalog().partition(at);
     MonoTime begun = world_.now();
     std::map<std::string, std::int64_t> last_seen;
     std::set<std::int64_t> seen;
     Offset next(0);
     while (next < info.end) {
-      FetchedPartition fetched = fetch(host, engine, at, next, 2'000);
+      api::FetchedPartition fetched = fetch(host, engine, at, next, 2'000);
       ASSERT_TRUE(fetched.ok());
       Offset before = next;
       for (const SharedBytes& part : fetched.records.parts()) {

@@ -8,11 +8,12 @@ namespace weir::engine {
 
 namespace {
 
-/// Whether a merge should come first.
-bool is_fresh(const state::State& state, const state::SpanInfo& span, std::int64_t lag_ms) {
+/// Whether a merge should come first. That only saves requests, so any clock may end the wait.
+bool is_fresh(const state::State& state, const state::SpanInfo& span, std::int64_t lag_ms,
+              WallMillis wall) {
   if (span.object.is_final || lag_ms <= 0) return false;
   std::optional<std::int64_t> committed = committed_ms(state, span);
-  return !committed || state.clock_ms() - *committed < lag_ms;
+  return !committed || std::max(state.clock_ms(), wall.value) - *committed < lag_ms;
 }
 
 Offset end_of(const state::SpanInfo& span) { return Offset(span.base.value + span.records); }
@@ -20,16 +21,16 @@ Offset end_of(const state::SpanInfo& span) { return Offset(span.base.value + spa
 }  // namespace
 
 std::optional<CompactionPlan> plan_compaction(const state::State& state,
-                                              const state::PartitionRef& at,
+                                              const api::PartitionRef& at,
                                               const compaction::Settings& settings,
                                               const PlanOptions& options) {
-  std::optional<state::PartitionInfo> info = state.partition(at);
+  std::optional<api::PartitionInfo> info = state.partition(at);
   WallMillis now(state.clock_ms());
   if (!info || now.value == 0 || info->start == info->end) return std::nullopt;
   compaction::Due due({info->start, info->compacted_to, info->last_stable}, settings, now);
   std::int64_t fresh_ms = std::min(options.unmerged_lag_ms, settings.max_lag_ms / 2);
   state.visit_spans(at, info->start, [&](const state::SpanInfo& span) {
-    if (is_fresh(state, span, fresh_ms)) return false;
+    if (is_fresh(state, span, fresh_ms, options.wall)) return false;
     std::int64_t written = written_ms(state, span).value_or(-1);
     return due.add({span.base, end_of(span), span.bytes, written});
   });
@@ -49,6 +50,8 @@ std::optional<CompactionPlan> plan_compaction(const state::State& state,
     if (span.base >= due.dirty_end()) return false;
     plan.spans.push_back(span);
     plan.bytes += span.bytes;
+    const std::int64_t written = written_ms(state, span).value_or(plan.pass.now_latest.value);
+    plan.periods.push_back(options.extent_ms_max > 0 ? written / options.extent_ms_max : 0);
     return true;
   });
   for (const state::SpanInfo& span : plan.spans)

@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "api/topic_settings.h"
 #include "base/hash.h"
 #include "compaction/due.h"
 #include "compaction/pass.h"
@@ -12,16 +13,20 @@
 namespace weir::engine {
 
 struct CompactionPlan {
-  state::PartitionRef at;
+  api::PartitionRef at;
   compaction::PassOptions pass;
-  /// From the one that holds the log's start up to the end of the dirty range.
+  /// The spans from the start of the partition to the end of the dirty range.
   std::vector<state::SpanInfo> spans;
   /// Hash of each span: what guards a replacement is their sum.
   std::vector<Hash128> digests;
+  /// The period of time in which each span was written. Records are not put together with those of
+  /// a later period, because retention drops spans whole.
+  std::vector<std::int64_t> periods;
+  api::SettingsVersion judged_by;
   std::vector<compaction::ProducerEnd> producers;
   std::uint64_t bytes = 0;
   std::uint64_t dirty_bytes = 0;
-  /// Bytes in memory for one that is stored, at most.
+  /// One stored byte takes at most this many in memory.
   std::uint64_t memory_weight = 1;
 };
 
@@ -35,13 +40,15 @@ struct PlanOptions {
   /// is about to put them together, and until then each lies in an object of its own, with those of
   /// all other partitions. Kafka leaves its active segment alone likewise.
   std::int64_t unmerged_lag_ms = 0;
+  /// The length of a period; with -1 all spans are in the same one.
+  std::int64_t extent_ms_max = -1;
 };
 
-/// Nothing if a run is not due, or nobody can say what time it is. The cluster's time decides what
-/// is over; where something begins to count, this broker's own clock is believed as far as the
-/// cluster's may be behind, so that a tombstone never goes too early.
+/// Returns no plan if a run is not due, or the time is unknown. The cluster's time decides what is
+/// over. Where a delay begins, this broker's own clock is believed as far as the cluster's may be
+/// behind, so that a tombstone never goes too early.
 std::optional<CompactionPlan> plan_compaction(const state::State& state,
-                                              const state::PartitionRef& at,
+                                              const api::PartitionRef& at,
                                               const compaction::Settings& settings,
                                               const PlanOptions& options);
 

@@ -24,7 +24,7 @@ void set_clock(Cluster& cluster) {
 
 TEST(CompactionPlan, holds_the_spans_from_the_start_and_what_guards_them) {
   Cluster cluster;
-  state::PartitionRef at{cluster.add_topic("t", 1), PartitionIndex(0)};
+  api::PartitionRef at{cluster.add_topic("t", 1), PartitionIndex(0)};
   for (int i = 0; i < 3; ++i) cluster.append({plain_span(at.topic, 0, 5)});
   compaction::Settings settings{.dirty_bytes_min = 1};
   EXPECT_FALSE(plan_compaction(cluster.state(), at, settings, {WallMillis(kNow + 60'000)}))
@@ -50,7 +50,7 @@ TEST(CompactionPlan, holds_the_spans_from_the_start_and_what_guards_them) {
 
 TEST(CompactionPlan, knows_the_last_offset_of_each_producer) {
   Cluster cluster;
-  state::PartitionRef at{cluster.add_topic("t", 2), PartitionIndex(1)};
+  api::PartitionRef at{cluster.add_topic("t", 2), PartitionIndex(1)};
   cluster.append({run_span(at.topic, 1, 5, run_of(0, 0, 0))});
   cluster.append(
       {run_span(at.topic, 1, 2, run_of(0, 0, 5)), run_span(at.topic, 0, 9, run_of(0, 0, 0))});
@@ -71,7 +71,7 @@ void set_clock_to(Cluster& cluster, std::int64_t ms) {
 
 TEST(CompactionPlan, leaves_young_spans_to_the_next_merge_but_not_beyond_half_of_the_max_lag) {
   Cluster cluster;
-  state::PartitionRef at{cluster.add_topic("t", 1), PartitionIndex(0)};
+  api::PartitionRef at{cluster.add_topic("t", 1), PartitionIndex(0)};
   set_clock(cluster);
   cluster.append({plain_span(at.topic, 0, 5)});
   set_clock_to(cluster, kNow + 100'000);
@@ -93,7 +93,7 @@ TEST(CompactionPlan, leaves_young_spans_to_the_next_merge_but_not_beyond_half_of
 
 TEST(CompactionPlan, is_empty_for_what_is_empty_or_unknown) {
   Cluster cluster;
-  state::PartitionRef at{cluster.add_topic("t", 1), PartitionIndex(0)};
+  api::PartitionRef at{cluster.add_topic("t", 1), PartitionIndex(0)};
   set_clock(cluster);
   EXPECT_FALSE(plan_compaction(cluster.state(), at, {.dirty_bytes_min = 0}, {WallMillis(kNow)}));
   EXPECT_FALSE(
@@ -102,11 +102,12 @@ TEST(CompactionPlan, is_empty_for_what_is_empty_or_unknown) {
 
 TEST(CompactionRules, are_those_of_the_topic_or_the_defaults) {
   Cluster cluster;
-  OwnTopicConfigs configs;
-  state::TopicInfo topic;
-  EXPECT_FALSE(compaction_rules(configs, cluster.state(), topic)) << "the default policy is delete";
+  api::OwnTopicConfigs configs;
+  api::TopicInfo topic;
+  EXPECT_FALSE(compaction_rules(api::parse_topic_settings(configs, cluster.state(), topic)))
+      << "the default policy is delete";
   topic.configs = {{"cleanup.policy", "compact,delete"}};
-  auto rules = compaction_rules(configs, cluster.state(), topic);
+  auto rules = compaction_rules(api::parse_topic_settings(configs, cluster.state(), topic));
   ASSERT_TRUE(rules.has_value());
   EXPECT_EQ(rules->dirty_ratio_min, 0.5);
   EXPECT_EQ(rules->delete_retention_ms, 86'400'000);
@@ -116,7 +117,7 @@ TEST(CompactionRules, are_those_of_the_topic_or_the_defaults) {
                    {"max.compaction.lag.ms", "7"},
                    {"min.cleanable.dirty.ratio", "0.25"},
                    {"min.compaction.lag.ms", "6"}};
-  rules = compaction_rules(configs, cluster.state(), topic);
+  rules = compaction_rules(api::parse_topic_settings(configs, cluster.state(), topic));
   EXPECT_EQ(rules->delete_retention_ms, 5);
   EXPECT_EQ(rules->min_lag_ms, 6);
   EXPECT_EQ(rules->max_lag_ms, 7);

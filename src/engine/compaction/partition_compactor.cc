@@ -15,7 +15,7 @@ namespace {
 
 Offset end_of(const state::SpanInfo& span) { return Offset(span.base.value + span.records); }
 
-/// One block of memory, so that a few batches that stay do not hold that of many that go.
+/// Copies into one block, so that a few batches that stay do not hold the memory of many that go.
 SharedBytes gathered(const BytesChain& chain) {
   Buffer buffer = Buffer::make(chain.size());
   std::size_t at = 0;
@@ -31,10 +31,26 @@ std::unexpected<Error> damaged(const state::SpanInfo& span) {
                                       " does not hold whole record batches");
 }
 
+/// A batch may be passed by only if no broker can read it. One with more memory would else find its
+/// keys in the clean part, and drop their tombstones.
+Result<void> check_unreadable_for_all(const record::BatchView& batch, std::size_t bytes_max) {
+  if (bytes_max >= record::limits::records_bytes_max) return {};
+  const auto reader = record::RecordReader::open(batch, bytes_max);
+  if (reader || reader.error() != record::BatchError::records_too_large) return {};
+  return fail(ErrorCode::too_large, "the records of the batch at offset " +
+                                        std::to_string(batch.base_offset().value) +
+                                        " take more than " + std::to_string(bytes_max) +
+                                        " bytes; raise --memory, 1GiB is enough for any batch");
+}
+
 }  // namespace
 
+std::uint64_t piece_bytes_max(const JobContext& context) {
+  return std::min(context.rules().compaction_piece_bytes, context.rules().merge_segment_bytes);
+}
+
 std::uint64_t read_bytes_max(const JobContext& context) {
-  return std::min<std::uint64_t>(kCompactionReadBytes, context.rules().merge_segment_bytes);
+  return std::min<std::uint64_t>(kCompactionReadBytes, piece_bytes_max(context));
 }
 
 PartitionCompactor::PartitionCompactor(JobContext& context, const CompactionPlan& plan,
@@ -102,7 +118,7 @@ rt::Task<Result<void>> PartitionCompactor::index() {
   co_return Result<void>{};
 }
 
-/// On the pool. False: no further batch is wanted.
+/// Runs on the pool. Returns false if no further batch is wanted.
 Result<bool> PartitionCompactor::index_piece(const Piece& piece) {
   for (std::size_t i = 0; i < piece.bytes.size(); ++i) {
     record::BatchIterator batches(piece.bytes[i].view());
@@ -121,7 +137,7 @@ bool PartitionCompactor::is_last(std::size_t index) const {
   return index + 1 == plan_.spans.size() || plan_.spans[index + 1].base >= pass_.end();
 }
 
-/// On the pool.
+/// Runs on the pool.
 Result<std::vector<PartitionCompactor::Compacted>> PartitionCompactor::compact_piece(
     const Piece& piece) {
   std::vector<Compacted> out;
@@ -146,8 +162,11 @@ Result<PartitionCompactor::Compacted> PartitionCompactor::compact_span(const sta
     auto batch = batches.next();
     if (!batch) return damaged(span);
     if (!*batch) break;
+    const std::uint64_t unreadable = pass_.stats().unreadable_kept;
     auto filtered = pass_.filter(**batch);
     if (!filtered) return std::unexpected(filtered.error());
+    if (pass_.stats().unreadable_kept > unreadable)
+      WEIR_TRY(check_unreadable_for_all(**batch, plan_.pass.records_bytes_max));
     out.changed = out.changed || filtered->kind != Kind::original;
     if (filtered->kind == Kind::dropped) continue;
     out.last = (*batch)->last_offset();
@@ -160,7 +179,7 @@ Result<PartitionCompactor::Compacted> PartitionCompactor::compact_span(const sta
   return out;
 }
 
-/// Of the span `next_span_`.
+/// Returns the result for the span `next_span_`.
 rt::Task<Result<PartitionCompactor::Compacted>> PartitionCompactor::take_compacted() {
   if (ready_.empty()) {
     auto piece = co_await piece_from(next_span_);
@@ -177,11 +196,16 @@ rt::Task<Result<PartitionCompactor::Compacted>> PartitionCompactor::take_compact
 rt::Task<Result<std::optional<PartitionCompactor::Run>>> PartitionCompactor::next() {
   Run run;
   run.replacement.at = plan_.at;
+  run.replacement.judged_by = plan_.judged_by;
   const MaintenanceOptions& rules = context_.rules();
+  // Retention goes on while keys are mapped, and a run with a span that it took would be refused.
+  if (const auto info = context_.state().partition(plan_.at); info && next_span_ == 0)
+    while (next_span_ < plan_.spans.size() && end_of(plan_.spans[next_span_]) <= info->start)
+      ++next_span_;
   while (next_span_ < plan_.spans.size() && plan_.spans[next_span_].base < pass_.end()) {
     const state::SpanInfo& span = plan_.spans[next_span_];
     std::vector<FinalSpan>& regions = run.replacement.spans;
-    bool full = run.bytes + span.bytes > rules.merge_segment_bytes ||
+    bool full = run.bytes + span.bytes > piece_bytes_max(context_) ||
                 regions.size() >= state::kSpansPerRunMax;
     if (!regions.empty() && full) break;
     auto compacted = co_await take_compacted();
@@ -212,7 +236,8 @@ void PartitionCompactor::append(Run& run, const state::SpanInfo& span, Compacted
   bool cut = regions.empty();
   if (!cut) {
     const FinalSpan& open = regions.back();
-    cut = open.batches.size() + compacted.batches.size() > context_.rules().merge_region_bytes ||
+    cut = plan_.periods[next_span_] > region_period_ ||
+          open.batches.size() + compacted.batches.size() > context_.rules().merge_region_bytes ||
           end_of(span).value - open.base.value > std::numeric_limits<std::int32_t>::max();
   }
   if (cut) {
@@ -220,6 +245,7 @@ void PartitionCompactor::append(Run& run, const state::SpanInfo& span, Compacted
     if (!regions.empty()) close_region(run, plan_.spans[next_span_ - 1]);
     regions.push_back({span.base, span.base, {}});
     region_last_ = Offset(-1);
+    region_period_ = std::max(region_period_, plan_.periods[next_span_]);
   }
   run.bytes += compacted.batches.size();
   regions.back().batches.append(compacted.batches);

@@ -8,6 +8,7 @@
 //
 // Memory: the key map, `read_bytes_max` of sources, and one run. Records are worked through on the
 // pool, some spans at a time, while the loop waits for nothing but the next piece.
+// Tested in compaction_job_test.cc and compaction_model_test.cc.
 #pragma once
 
 #include <deque>
@@ -21,27 +22,29 @@
 
 namespace weir::engine {
 
+/// The memory that one run of results may take.
+std::uint64_t piece_bytes_max(const JobContext& context);
 /// What a compaction reads at once: kCompactionReadBytes, or less where memory is small.
 std::uint64_t read_bytes_max(const JobContext& context);
 
 class PartitionCompactor {
  public:
-  /// `map` and `plan` outlive it. `loaded`: holds the bytes of all spans of the plan; null: they
-  /// are read as they are needed.
+  /// `map` and `plan` outlive the compactor. `loaded` holds the bytes of all spans of the plan; if
+  /// it is null, they are read as they are needed.
   PartitionCompactor(JobContext& context, const CompactionPlan& plan, compaction::KeyMap& map,
                      const SpanSource* loaded);
 
-  /// First. Errors: not_found (a span is gone or damaged: the source said so), corrupt (records
-  /// that do not parse), of the store.
+  /// Maps the keys of the dirty spans; call it before `next`. Errors: not_found (a span is gone or
+  /// damaged), corrupt (records do not parse), or what the store said.
   rt::Task<Result<void>> index();
 
   struct Run {
     ReplacementRun replacement;
     std::uint64_t bytes = 0;
-    /// Its `compacted_to` is set.
+    /// Only the last run sets `compacted_to`.
     bool last = false;
   };
-  /// The next run; nothing after the last one. Errors as `index`.
+  /// Returns the next run, or nothing after the last one. Fails as `index` does.
   rt::Task<Result<std::optional<Run>>> next();
 
   /// Whether everything that was due is decided; else another run is due at once.
@@ -74,16 +77,17 @@ class PartitionCompactor {
   const CompactionPlan& plan_;
   compaction::Pass pass_;
   const SpanSource* loaded_;
-  /// Where `loaded_` is null: the spans [window_begin_, window_end_).
+  /// Without `loaded_`, this holds the spans [window_begin_, window_end_).
   std::unique_ptr<SpanSource> window_;
   std::size_t window_begin_ = 0;
   std::size_t window_end_ = 0;
   std::uint64_t bytes_read_ = 0;
   std::size_t next_span_ = 0;
-  /// Of the spans from `next_span_` on.
+  /// The results that are ready, for the spans from `next_span_` on.
   std::deque<Compacted> ready_;
   /// Last offset of what the open region holds.
   Offset region_last_{-1};
+  std::int64_t region_period_ = 0;
 };
 
 }  // namespace weir::engine

@@ -1,18 +1,8 @@
 #include "engine/fetch/cache.h"
 
+#include <algorithm>
+
 namespace weir::engine {
-
-RegionKey RegionKey::of(const state::ObjectRef& object, std::uint64_t first_byte) {
-  if (object.is_inline) return {object.position.value, object.nonce_tag, ~0ull, first_byte};
-  return {object.born.value, object.writer.low64(), object.counter, first_byte};
-}
-
-std::size_t RegionKeyHash::operator()(const RegionKey& key) const noexcept {
-  std::uint64_t h = key.position * 0x9e3779b97f4a7c15u;
-  h = (h ^ key.tag) * 0xd6e8feb86659fd93u;
-  h = (h ^ key.counter ^ (h >> 31)) * 0x9e3779b97f4a7c15u;
-  return (h ^ key.first_byte ^ (h >> 29)) * 0xd6e8feb86659fd93u;
-}
 
 Cache::Cache(MemoryPool& pool, Metrics& metrics)
     : pool_(pool),
@@ -28,15 +18,19 @@ Cache::~Cache() {
 }
 
 void Cache::insert(const RegionKey& key, BytesChain region, Age age) {
+  if (age == Age::tail && pool_.used() > pool_.bytes_max()) {
+    evict_to_budget(0);
+    if (pool_.used() > pool_.bytes_max()) return;
+  }
   for (const SharedBytes& part : region.parts()) part.move_to(pool_);
   auto found = regions_.find(key);
   if (found != regions_.end()) remove(found->second);
   List& queue = queue_of(age);
   queue.push_front({key, std::move(region), age});
   pool_.reserve_above_limit(held_for(queue.front()));
-  if (age == Age::catch_up) catch_up_bytes_ += bytes_with(queue.front());
+  bytes_of(age) += bytes_with(queue.front());
   regions_.emplace(key, queue.begin());
-  evict_to_budget();
+  evict_to_budget(1);
 }
 
 const BytesChain* Cache::peek(const RegionKey& key) const {
@@ -54,14 +48,51 @@ const BytesChain* Cache::find(const RegionKey& key) {
   return &found->second->bytes;
 }
 
-void Cache::evict_to_budget() {
+void Cache::evict_to_budget(std::size_t regions_kept) {
   // A region may share its buffer with others (one request, many partitions), so evicting one may
   // free nothing yet.
-  while (pool_.used() > pool_.bytes_max() && regions_.size() > 1) {
+  while (pool_.used() > pool_.bytes_max() && regions_.size() > regions_kept) {
     bool from_catch_up =
         tail_.empty() || (catch_up_.size() > 1 && catch_up_bytes_ > catch_up_share());
     evict_oldest(from_catch_up ? catch_up_ : tail_);
   }
+}
+
+bool Cache::evict_for(std::size_t bytes, Tail tail) {
+  const std::size_t budget = pool_.bytes_max();
+  // Readers of the tail always hold a little, so an empty pool might never come.
+  const std::size_t needed = std::min(bytes, budget - budget / 8);
+  const std::size_t tail_kept = tail == Tail::spared ? budget / 4 : 0;
+  while (pool_.used() + needed > budget) {
+    const bool tail_gives = tail_bytes_ > tail_kept;
+    const bool above_share = catch_up_bytes_ + room_bytes_ > catch_up_share();
+    if (catch_up_.empty() && !tail_gives) return false;
+    evict_oldest(!catch_up_.empty() && (above_share || !tail_gives) ? catch_up_ : tail_);
+  }
+  return true;
+}
+
+bool Cache::Room::grow_to(std::size_t bytes, Tail tail) {
+  if (bytes <= bytes_) return true;
+  const std::size_t more = bytes - bytes_;
+  if (!cache_->evict_for(more, tail)) return false;
+  cache_->pool_.reserve_above_limit(more);
+  cache_->room_bytes_ += more;
+  bytes_ = bytes;
+  return true;
+}
+
+Cache::Room Cache::Room::split(std::size_t bytes) {
+  Room part(*cache_);
+  part.bytes_ = std::min(bytes, bytes_);
+  bytes_ -= part.bytes_;
+  return part;
+}
+
+void Cache::Room::give_back() {
+  if (bytes_ == 0) return;
+  cache_->room_bytes_ -= bytes_;
+  cache_->pool_.release(std::exchange(bytes_, 0));
 }
 
 void Cache::evict_oldest(List& queue) {
@@ -70,7 +101,7 @@ void Cache::evict_oldest(List& queue) {
 }
 
 void Cache::remove(List::iterator region) {
-  if (region->age == Age::catch_up) catch_up_bytes_ -= bytes_with(*region);
+  bytes_of(region->age) -= bytes_with(*region);
   pool_.release(held_for(*region));
   regions_.erase(region->key);
   queue_of(region->age).erase(region);

@@ -7,34 +7,26 @@
 // readers loaded, which is sent once and rarely needed again. When room is short, the catch-up
 // queue gives way as long as it holds more than its share, so that a replay does not push the tail
 // out, and has room enough to read ahead of itself. What it takes to hold a region counts too: of
-// regions that are one small record each it is more than the record. Used on the engine's loop.
+// regions that are one small record each it is more than the record.
+//
+// The pool counts a region until its last slice is gone, so also while only an unsent answer holds
+// it, and a load takes its `Room` of the same pool before it begins. Nothing enters a pool that
+// stays full after eviction: the budget bounds all records of all readers (docs/adr/0005). Used on
+// the engine's loop.
 #pragma once
 
 #include <cstdint>
 #include <list>
 #include <unordered_map>
+#include <utility>
 
 #include "base/bytes.h"
 #include "base/memory_pool.h"
 #include "base/metrics.h"
-#include "state/state.h"
+
+#include "engine/segment/region_key.h"
 
 namespace weir::engine {
-
-/// Names a region: the object and where it starts in it.
-struct RegionKey {
-  std::uint64_t position = 0;  // inline: of the entry; segment: born
-  std::uint64_t tag = 0;       // inline: nonce tag; segment: writer (low half)
-  std::uint64_t counter = 0;   // segment: its number; inline: ~0
-  std::uint64_t first_byte = 0;
-
-  friend bool operator==(const RegionKey&, const RegionKey&) = default;
-  static RegionKey of(const state::ObjectRef& object, std::uint64_t first_byte);
-};
-
-struct RegionKeyHash {
-  std::size_t operator()(const RegionKey& key) const noexcept;
-};
 
 class Cache {
  public:
@@ -48,15 +40,40 @@ class Cache {
 
   enum class Age : unsigned char { tail, catch_up };
   /// Adds a stamped region, replacing one of the same name; moves its memory into the cache's pool.
+  /// A new region of the tail is left out while readers hold more than the budget.
   void insert(const RegionKey& key, BytesChain region, Age age);
-  /// The region, or null. The pointer is valid until the next insert.
+  /// Returns the region, or null. The pointer is valid until the next insert.
   const BytesChain* find(const RegionKey& key);
-  /// The same for who is no reader: neither hit nor miss.
+  /// Looks a region up without counting a hit or a miss.
   const BytesChain* peek(const RegionKey& key) const;
-  bool holds(const RegionKey& key) const { return regions_.contains(key); }
   std::size_t regions() const { return regions_.size(); }
   /// Bytes that catch-up readers may hold while the tail wants room.
   std::size_t catch_up_share() const { return pool_.bytes_max() / kCatchUpShare; }
+  std::size_t bytes_max() const { return pool_.bytes_max(); }
+
+  /// Whether making room leaves the tail a quarter of the budget.
+  enum class Tail : unsigned char { spared, evicted };
+  /// A part of the budget, reserved for memory that is about to be allocated. The destructor gives
+  /// it back.
+  class Room {
+   public:
+    explicit Room(Cache& cache) : cache_(&cache) {}
+    Room(Room&& other) noexcept : cache_(other.cache_), bytes_(std::exchange(other.bytes_, 0)) {}
+    Room& operator=(Room&&) = delete;
+    ~Room() { give_back(); }
+
+    std::size_t bytes() const { return bytes_; }
+    /// Evicts until the room is so large; false if readers hold too much for that. What exceeds the
+    /// budget by itself is granted when nearly all else is gone.
+    bool grow_to(std::size_t bytes, Tail tail = Tail::spared);
+    /// Moves `bytes` into a new room, or all that this one has if that is less.
+    Room split(std::size_t bytes);
+    void give_back();
+
+   private:
+    Cache* cache_;
+    std::size_t bytes_ = 0;
+  };
 
  private:
   static constexpr std::size_t kCatchUpShare = 4;
@@ -73,14 +90,18 @@ class Cache {
     return region.bytes.size() + held_for(region);
   }
   void remove(List::iterator region);
-  void evict_to_budget();
+  void evict_to_budget(std::size_t regions_kept);
+  bool evict_for(std::size_t bytes, Tail tail);
   void evict_oldest(List& queue);
   List& queue_of(Age age) { return age == Age::tail ? tail_ : catch_up_; }
+  std::size_t& bytes_of(Age age) { return age == Age::tail ? tail_bytes_ : catch_up_bytes_; }
 
   MemoryPool& pool_;
   List tail_;  // newest first, both
   List catch_up_;
+  std::size_t tail_bytes_ = 0;
   std::size_t catch_up_bytes_ = 0;
+  std::size_t room_bytes_ = 0;
   std::unordered_map<RegionKey, List::iterator, RegionKeyHash> regions_;
   Counter& hits_;
   Counter& misses_;

@@ -1,193 +1,217 @@
 #include "engine/fetch/cache_filler.h"
 
 #include <algorithm>
+#include <string>
+#include <utility>
 
-#include "base/narrow.h"
-#include "codec/crc32c.h"
+#include "crypto/base64.h"
 #include "engine/limits.h"
 #include "engine/segment/region_transform.h"
 #include "rt/off_loop.h"
-#include "rt/scope.h"
-#include "state/entry.h"
-#include "state/limits.h"
 
 namespace weir::engine {
 
-/// A range of the segment that is read with one request.
-struct SegmentReader::Piece {
-  std::uint64_t begin = 0;
-  std::uint64_t end = 0;
-  Result<SharedBytes> bytes;
-
-  bool covers(std::uint64_t from, std::uint64_t to) const { return from >= begin && to <= end; }
-  SharedBytes part(std::uint64_t from, std::uint64_t to) const {
-    return bytes->slice(narrow<std::size_t>(from - begin), narrow<std::size_t>(to - from));
-  }
-};
-
 namespace {
 
-std::unexpected<Error> corrupt(std::string what) {
-  return fail(ErrorCode::corrupt, std::move(what));
+/// Names the inline section of an entry among the loads.
+constexpr std::uint64_t kWholeSection = ~0ull;
+
+RegionLoader counted_loader(const CacheFiller::Parts& parts, objstore::ObjectStore& store) {
+  Counter& requests =
+      parts.metrics.counter("weir_reader_loads_total", "Reads of objects for fetches");
+  Counter& bytes =
+      parts.metrics.counter("weir_reader_load_bytes_total", "Bytes read from objects for fetches");
+  return RegionLoader({.store = store, .log = parts.log, .requests = &requests, .bytes = &bytes});
 }
 
-std::vector<KnownRegion> known(const SegmentView& view) {
-  std::vector<KnownRegion> regions;
-  regions.reserve(view.regions.size());
-  for (const SegmentRegion& r : view.regions)
-    regions.push_back({r.at, narrow<std::uint32_t>(r.first_byte), r.stored_bytes, r.crc32c,
-                       r.records, r.max_timestamp_ms, r.raw_bytes, r.transform});
-  return regions;
+/// The decompressor's output is copied once.
+std::size_t bytes_to_restore(const KnownRegion& region) {
+  if (region.transform == RegionTransform::none) return region.bytes;
+  const std::size_t raw_max = std::size_t{kTransformRatioMax} * region.bytes;
+  return region.bytes + 2 * std::min<std::size_t>(region.raw_bytes, raw_max);
 }
 
-/// Whether the footer says of the span's place what the state says.
-Result<KnownRegion> find_region(const std::vector<KnownRegion>& regions, state::PartitionRef at,
-                                const state::SpanInfo& span) {
-  auto found = std::ranges::lower_bound(regions, span.first_byte, {}, &KnownRegion::first_byte);
-  if (found == regions.end() || found->first_byte != span.first_byte || found->at != at ||
-      found->bytes != span.bytes || found->records != span.records ||
-      found->max_timestamp_ms != span.max_timestamp_ms)
-    return corrupt(
-        "the footer names other batches at this place than the log; the object is another one "
-        "than was uploaded under this name. Restore it from the same copy as the log");
-  return *found;
-}
-
-Result<SharedBytes> check_crc(SharedBytes region, std::uint32_t crc) {
-  if (codec::crc32c(region.view()) == crc) return region;
-  return corrupt("the region does not match the checksum of the footer");
-}
-
-}  // namespace
-
-SegmentReader::SegmentReader(Parts parts) : parts_(parts), footers_(kFooterRegionsMax) {}
-
-rt::Task<Result<SharedBytes>> SegmentReader::load(state::PartitionRef at, state::SpanInfo span) {
-  if (footers_.find(span.object)) co_return co_await load_known(at, span);
-  RegionKey key = RegionKey::of(span.object, 0);
-  if (auto under_way = openings_.find(key); under_way != openings_.end()) {
-    std::shared_ptr<Opening> opening = under_way->second;
-    while (!opening->over)
-      co_await opening->done.wait();  // The one who opens has the store's deadline.
-    if (footers_.find(span.object)) co_return co_await load_known(at, span);
-    // It failed for them; what we need may still be readable, and else we get our own error.
-  }
-  auto opening = std::make_shared<Opening>(parts_.loop);
-  openings_.insert_or_assign(key, opening);
-  Result<SharedBytes> region = co_await open_and_load(at, span);
-  opening->over = true;
-  if (auto own = openings_.find(key); own != openings_.end() && own->second == opening)
-    openings_.erase(own);
-  opening->done.notify_all();
-  co_return region;
-}
-
-/// Readers of the tail come before those who read old data.
-objstore::ObjectStore& SegmentReader::store_of(const state::ObjectRef& segment) const {
-  return segment.born.value + kTailPositions >= parts_.follower.next().value ? parts_.store
-                                                                             : parts_.cold_store;
-}
-
-rt::Task<void> SegmentReader::read_piece(state::ObjectRef segment, Piece* piece) {
-  parts_.requests.add();
-  piece->bytes = co_await store_of(segment).get_range(segment_name(segment), piece->begin,
-                                                      piece->end - piece->begin);
-  if (piece->bytes) {
-    parts_.bytes.add(piece->bytes->size());
-  } else if (piece->bytes.error().is(ErrorCode::invalid_argument)) {
-    // The store has less than was uploaded and confirmed.
-    piece->bytes = corrupt("the object was cut: " + piece->bytes.error().message);
-  }
-}
-
-rt::Task<Result<SharedBytes>> SegmentReader::load_known(state::PartitionRef at,
-                                                        state::SpanInfo span) {
-  // Looked up before the read: the footer may leave meanwhile.
-  Result<KnownRegion> wanted = find_region(*footers_.find(span.object), at, span);
-  if (!wanted) co_return std::unexpected(wanted.error());
-  Piece piece{span.first_byte, std::uint64_t{span.first_byte} + span.bytes, {}};
-  co_await read_piece(span.object, &piece);
-  if (!piece.bytes) co_return piece.bytes;
-  co_return co_await restore(std::move(*piece.bytes), *wanted);
-}
-
-rt::Task<Result<SharedBytes>> SegmentReader::restore(SharedBytes stored, KnownRegion region) {
-  Result<SharedBytes> checked = check_crc(std::move(stored), region.crc32c);
-  if (!checked || region.transform == RegionTransform::none) co_return checked;
-  co_return co_await off_loop(parts_.loop, parts_.workers, [&] {
-    return restore_region(*checked, region.transform, region.raw_bytes);
-  });
-}
-
-Result<void> SegmentReader::check_header(const state::ObjectRef& segment,
-                                         const SegmentHeader& header) const {
-  const state::State& state = parts_.follower.state();
-  if (header.level.value > state::kFeatureLevelNewest)
+Result<void> check_header(const state::State& state, const state::ObjectRef& segment,
+                          const SegmentHeader& header) {
+  if (header.level.value > api::kFeatureLevelNewest)
     return fail(ErrorCode::unsupported, "segment of a later feature level; start a newer program");
   if (header.writer == segment.writer &&
       header.cluster_tag == state::cluster_tag_of(state.cluster_id()))
     return {};
-  return corrupt(
+  return fail(
+      ErrorCode::corrupt,
       "the header names another cluster or broker than the log; the object is another one than "
       "was uploaded under this name. Restore it from the same copy as the log");
 }
 
-rt::Task<Result<SharedBytes>> SegmentReader::open_and_load(state::PartitionRef at,
-                                                           state::SpanInfo span) {
-  std::uint64_t size = span.object.bytes;
-  std::uint64_t first = span.first_byte, end = first + span.bytes;
-  if (end + kSegmentTrailerBytes > size || first < kSegmentHeaderBytes)
-    co_return corrupt("the span lies outside of the segment");
-  std::vector<Piece> pieces;
-  std::uint64_t tail =
-      std::max<std::uint64_t>(kSegmentHeaderBytes, size - std::min(size, kSegmentTailBytes));
-  for (auto [from, to] : {std::pair<std::uint64_t, std::uint64_t>{0, kSegmentHeaderBytes},
-                          {std::min(first, tail), std::min(end, size)},
-                          {tail, size}}) {
-    if (!pieces.empty() && from <= pieces.back().end + kSegmentGapBytesMax)
-      pieces.back().end = std::max(pieces.back().end, to);
-    else
-      pieces.push_back({from, to, {}});
-  }
-  {
-    rt::Scope reads(parts_.loop);
-    for (Piece& piece : pieces) reads.spawn(read_piece(span.object, &piece));
-    co_await reads.join();
-  }
-  for (const Piece& piece : pieces)
-    if (!piece.bytes) co_return std::unexpected(piece.bytes.error());
+}  // namespace
 
-  const Piece& last = pieces.back();
-  Result<std::uint64_t> footer =
-      segment_footer_bytes(last.part(size - kSegmentTrailerBytes, size).view(), size);
-  if (!footer) co_return std::unexpected(footer.error());
-  std::uint64_t footer_begin = size - kSegmentTrailerBytes - *footer;
-  BytesChain ends;
-  if (footer_begin < last.begin) {
-    Piece rest{footer_begin, last.begin, {}};
-    co_await read_piece(span.object, &rest);
-    if (!rest.bytes) co_return rest.bytes;
-    ends.append(*rest.bytes);
+CacheFiller::CacheFiller(Parts parts)
+    : parts_(parts),
+      loader_(counted_loader(parts, parts.store)),
+      cold_loader_(counted_loader(parts, parts.cold_store)),
+      footers_(kFooterRegionsMax),
+      slot_free_(parts.loop),
+      corrupt_regions_(parts.metrics.counter("weir_reader_corrupt_regions_total",
+                                             "Regions whose bytes did not match their checksums")) {
+}
+
+LoadMemory CacheFiller::memory_for(api::PartitionRef at, const state::SpanInfo& span) {
+  if (span.object.is_inline)
+    return {span.bytes, std::max<std::size_t>(entry_bytes_, range_of(span).end)};
+  const std::vector<KnownRegion>* footer = footers_.find(span.object);
+  if (footer == nullptr) return {span.bytes, opening_overhead_bytes(span)};
+  const auto region = find_region(*footer, span, at);
+  return {region ? bytes_to_restore(*region) : span.bytes, 0};
+}
+
+rt::Task<Result<SharedBytes>> CacheFiller::share(RegionKey key,
+                                                 rt::Task<Result<SharedBytes>> task) {
+  if (auto under_way = loads_.find(key); under_way != loads_.end()) {
+    const std::shared_ptr<Load> load = under_way->second;
+    while (!load->result)
+      co_await load->done.wait();  // The one who loads has the store's deadline.
+    co_return *load->result;
   }
-  std::uint64_t from = std::max(footer_begin, last.begin);
-  ends.append(last.part(from, size));
-  Result<SegmentView> view = decode_segment_ends(pieces.front().part(0, kSegmentHeaderBytes).view(),
-                                                 ends.flatten().view(), size);
-  if (!view) co_return std::unexpected(view.error());
-  Result<void> ours = check_header(span.object, view->header);
-  if (!ours) co_return std::unexpected(ours.error());
-  std::vector<KnownRegion> regions = known(*view);
-  Result<KnownRegion> found = find_region(regions, at, span);
-  footers_.insert(span.object, std::move(regions));
-  if (!found) co_return std::unexpected(found.error());
-  auto holder =
-      std::ranges::find_if(pieces, [&](const Piece& piece) { return piece.covers(first, end); });
-  ENSURE(holder != pieces.end());
-  // A copy unless it was read alone, so that it does not keep its surroundings in memory.
-  bool alone =
-      (holder->begin == first && holder->end == end) || found->transform != RegionTransform::none;
-  SharedBytes region = holder->part(first, end);
-  co_return co_await restore(alone ? region : SharedBytes::copy_of(region.view()), *found);
+  const auto load = std::make_shared<Load>(parts_.loop);
+  loads_.emplace(key, load);
+  load->result = co_await std::move(task);
+  loads_.erase(key);
+  load->done.notify_all();
+  co_return *load->result;
+}
+
+rt::Task<Result<SharedBytes>> CacheFiller::load(api::PartitionRef at, state::SpanInfo span,
+                                                Cache::Room room) {
+  const RegionKey key = RegionKey::of(span);
+  const BytesChain* cached = parts_.cache.find(key);
+  if (cached != nullptr && cached->parts().size() == 1) co_return cached->parts().front();
+  if (loads_.contains(key)) room.give_back();
+  co_return co_await share(key, fill(at, span, std::move(room)));
+}
+
+rt::Task<Result<SharedBytes>> CacheFiller::fill(api::PartitionRef at, state::SpanInfo span,
+                                                Cache::Room room) {
+  Result<SharedBytes> bytes;
+  if (span.object.is_inline) {
+    bytes =
+        co_await share(RegionKey::of(span.object, kWholeSection), load_inline_data(span.object));
+    if (bytes) bytes = slice_region(*bytes, range_of(span));
+    // The entry is shared, so a copy is stamped. That also keeps the rest of it out of the cache.
+    if (bytes) bytes = final_batches(SharedBytes::copy_of(bytes->view()), span);
+  } else {
+    co_await take_slot();
+    bytes = co_await load_from_segment(at, span, room);
+    give_slot();
+  }
+  room.give_back();
+  if (bytes) {
+    if (!bytes->empty()) parts_.cache.insert(RegionKey::of(span), *bytes, Cache::Age::catch_up);
+    co_return bytes;
+  }
+  if (bytes.error().is(ErrorCode::corrupt)) {
+    corrupt_regions_.add();
+    report_unreadable("corrupt_region", at, span, bytes.error());
+  }
+  co_return with_context(bytes.error(), loader_.name_of(span.object));
+}
+
+rt::Task<Result<SharedBytes>> CacheFiller::load_inline_data(state::ObjectRef object) {
+  co_await take_slot();
+  const auto entry = co_await loader_.read_entry(object.position);
+  give_slot();
+  if (!entry) co_return std::unexpected(entry.error());
+  if (!entry->view) co_return std::unexpected(entry->view.error());
+  entry_bytes_ = std::max(entry->view->whole.size(), entry_bytes_ - entry_bytes_ / 16);
+  co_return inline_data(*entry->view, object);
+}
+
+rt::Task<Result<SharedBytes>> CacheFiller::load_from_segment(api::PartitionRef at,
+                                                             state::SpanInfo span,
+                                                             Cache::Room& room) {
+  if (auto under_way = openings_.find(RegionKey::of(span.object, 0));
+      under_way != openings_.end() && footers_.find(span.object) == nullptr) {
+    const std::shared_ptr<Load> opening = under_way->second;
+    while (!opening->result) co_await opening->done.wait();  // The store's deadline ends it.
+  }
+  Result<SharedBytes> stored;
+  bool wants_copy = false;
+  // If the opening failed for another span, ours may still be readable.
+  const bool opens = footers_.find(span.object) == nullptr;
+  if (opens) {
+    auto opened = co_await open(span);
+    if (!opened) co_return std::unexpected(opened.error());
+    stored = std::move(opened->stored);
+    wants_copy = is_worth_copying(span, opened->other_bytes);
+  }
+  // The footer is there now, and may leave at the next suspension.
+  const auto region = find_region(*footers_.find(span.object), span, at);
+  if (!region) co_return std::unexpected(region.error());
+  if (!opens) stored = co_await loader_for(span.object).read_range(span.object, range_of(span));
+  if (!stored) co_return stored;
+  WEIR_CO_TRY(check_checksum(stored->view(), *region));
+
+  if (region->transform == RegionTransform::none) {
+    if (wants_copy) stored = SharedBytes::copy_of(stored->view());
+    co_return final_batches(std::move(*stored), span);
+  }
+  if (!room.grow_to(bytes_to_restore(*region))) co_return SharedBytes();
+  co_return co_await rt::off_loop(parts_.loop, parts_.workers,
+                                  [&] { return final_batches(std::move(*stored), span, *region); });
+}
+
+rt::Task<Result<RegionLoader::Opened>> CacheFiller::open(state::SpanInfo span) {
+  const RegionKey key = RegionKey::of(span.object, 0);
+  const auto opening = std::make_shared<Load>(parts_.loop);
+  openings_.insert_or_assign(key, opening);
+  auto opened = co_await loader_for(span.object).open(parts_.loop, span);
+  if (auto own = openings_.find(key); own != openings_.end() && own->second == opening)
+    openings_.erase(own);
+  // Those who wait take no bytes from here. They resume later, and look for the footer.
+  opening->result.emplace();
+  opening->done.notify_all();
+  if (!opened) co_return opened;
+  WEIR_CO_TRY(check_header(parts_.follower.state(), span.object, opened->segment.header));
+  footers_.insert(span.object, known_regions(opened->segment));
+  co_return opened;
+}
+
+RegionLoader& CacheFiller::loader_for(const state::ObjectRef& segment) {
+  const bool recent = segment.born.value + kTailPositions >= parts_.follower.next().value;
+  return recent ? loader_ : cold_loader_;
+}
+
+void CacheFiller::report_unreadable(std::string_view event, api::PartitionRef at,
+                                    const state::SpanInfo& span, const Error& error) {
+  const api::TopicInfo* topic = parts_.follower.state().topic(at.topic);
+  const std::string name = topic == nullptr ? "" : topic->name;
+  const std::int64_t next = span.base.value + span.records;
+  parts_.logger.error(
+      event,
+      {{"topic", name},
+       {"topic_id", crypto::base64_encode(at.topic.view(), crypto::Base64::url_safe)},
+       {"partition", at.partition.value},
+       {"offset", span.base.value},
+       {"next_offset", next},
+       {"object", loader_.name_of(span.object)},
+       {"first_byte", span.first_byte},
+       {"bytes", span.bytes},
+       {"error", error.message},
+       {"remedy",
+        "restore the object from a copy, or skip its records: weir group reset GROUP --topic " +
+            name + " --partition " + std::to_string(at.partition.value) + " --to " +
+            std::to_string(next)}});
+}
+
+rt::Task<void> CacheFiller::take_slot() {
+  while (in_flight_ >= kLoadsInFlightMax)
+    co_await slot_free_.wait();  // Freed by loads, which have deadlines.
+  ++in_flight_;
+}
+
+void CacheFiller::give_slot() {
+  --in_flight_;
+  slot_free_.notify_one();
 }
 
 }  // namespace weir::engine

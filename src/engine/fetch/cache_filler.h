@@ -1,70 +1,96 @@
-// SegmentReader: reads regions of segments, and knows that they are the ones that were asked for.
+// CacheFiller: brings regions from their objects into the cache, for fetches.
 //
-// The problem: a ranged read of a region alone trusts whatever lies at that place. Another segment
-// of the same layout, put in its place by a mistaken restore, would be served under the wrong
-// partition, and damage around the regions would go unnoticed. So a segment is opened before it is
-// read: header, footer and trailer are verified, and must say what the state says of the span
-// (cluster, writer, topic, partition, place, records, greatest timestamp). Later reads of the same
-// segment compare the region's bytes with the footer's checksum, for one request each.
-// docs/formats/segment.md has the rule.
+// A ranged read alone would trust whatever lies at that place: another segment of the same layout,
+// put there by a mistaken restore, would be served under the wrong partition. So the first load
+// from a segment opens it: header and footer must say what the log says. The footer is kept, and
+// later loads cost one request each. docs/formats/segment.md has the rule.
 //
-// Requests: what the opening needs is read together with the region where they lie within
-// kSegmentGapBytesMax of each other, so a small segment, or one with one region, costs one request,
-// any other at most three side by side (four if the footer is longer than kSegmentTailBytes), once.
-// Openings of one segment are shared. Used on the engine's loop; `parts` outlive it.
+// Loads are bounded in number. Those who want the same region, entry or opening share one load.
+// Damage is logged, and fails only the span that it touches.
+// Used on the engine's loop; the parts outlive it.
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <string_view>
 #include <unordered_map>
-#include <vector>
 
+#include "base/log.h"
 #include "base/metrics.h"
+#include "engine/fetch/cache.h"
 #include "engine/log/follower.h"
+#include "engine/segment/region_loader.h"
 #include "engine/segment/segment_footers.h"
-#include "objstore/object_store.h"
 #include "rt/event.h"
-#include "rt/workers.h"
 
 namespace weir::engine {
 
-class SegmentReader {
+/// The memory that the load of a region takes.
+struct LoadMemory {
+  std::size_t region_bytes = 0;
+  /// These bytes are read along with the region, and freed when the load ends.
+  std::size_t passing_bytes = 0;
+};
+
+class CacheFiller {
  public:
   struct Parts {
     rt::Loop& loop;
-    /// For segments that were written lately, and for the rest.
+    /// Recent segments are read from `store`, older ones from `cold_store`, which gives way.
     objstore::ObjectStore& store;
     objstore::ObjectStore& cold_store;
-    Follower& follower;
-    /// For decompression. May be null: then it happens on the loop.
+    /// Regions are decompressed on this pool, or on the loop if it is null.
     rt::Workers* workers;
-    Counter& requests;
-    Counter& bytes;
+    commitlog::CommitLog& log;
+    Follower& follower;
+    Cache& cache;
+    Logger& logger;
+    Metrics& metrics;
   };
-  explicit SegmentReader(Parts parts);
+  explicit CacheFiller(Parts parts);
 
-  /// The region of a span, in memory of its own. Errors: corrupt (not what the span
-  /// says), not_found, those of the store.
-  /// Compressed regions come as they were produced.
-  rt::Task<Result<SharedBytes>> load(state::PartitionRef at, state::SpanInfo span);
+  LoadMemory memory_for(api::PartitionRef at, const state::SpanInfo& span);
+  /// Returns the final batches of a span, and caches them. `room` grows for a compressed region. If
+  /// it cannot, the result is empty, and `memory_for` knows better from then on.
+  /// Errors: corrupt, not_found, or what the store said.
+  rt::Task<Result<SharedBytes>> load(api::PartitionRef at, state::SpanInfo span, Cache::Room room);
+  bool loads_waiting() const { return slot_free_.has_waiters(); }
+  /// Logs which records cannot be served, and what an operator can do about it.
+  void report_unreadable(std::string_view event, api::PartitionRef at, const state::SpanInfo& span,
+                         const Error& error);
 
  private:
-  struct Piece;
-  struct Opening {
-    explicit Opening(rt::Loop& loop) : done(loop) {}
+  struct Load {
+    explicit Load(rt::Loop& loop) : done(loop) {}
     rt::Event done;
-    bool over = false;
+    std::optional<Result<SharedBytes>> result;
   };
+  /// Those who wait for a load keep it alive after it has left the table.
+  using Loads = std::unordered_map<RegionKey, std::shared_ptr<Load>, RegionKeyHash>;
 
-  rt::Task<Result<SharedBytes>> restore(SharedBytes stored, KnownRegion region);
-  rt::Task<Result<SharedBytes>> load_known(state::PartitionRef at, state::SpanInfo span);
-  rt::Task<Result<SharedBytes>> open_and_load(state::PartitionRef at, state::SpanInfo span);
-  rt::Task<void> read_piece(state::ObjectRef segment, Piece* piece);
-  objstore::ObjectStore& store_of(const state::ObjectRef& segment) const;
-  Result<void> check_header(const state::ObjectRef& segment, const SegmentHeader& header) const;
+  /// Runs `task`, unless one is under way for `key`: then that one's result is taken.
+  rt::Task<Result<SharedBytes>> share(RegionKey key, rt::Task<Result<SharedBytes>> task);
+  rt::Task<Result<SharedBytes>> fill(api::PartitionRef at, state::SpanInfo span, Cache::Room room);
+  rt::Task<Result<SharedBytes>> load_inline_data(state::ObjectRef object);
+  rt::Task<Result<SharedBytes>> load_from_segment(api::PartitionRef at, state::SpanInfo span,
+                                                  Cache::Room& room);
+  /// Opens the span's segment, keeps its footer, and wakes those who wait for that.
+  rt::Task<Result<RegionLoader::Opened>> open(state::SpanInfo span);
+  RegionLoader& loader_for(const state::ObjectRef& segment);
+  rt::Task<void> take_slot();
+  void give_slot();
 
   Parts parts_;
+  RegionLoader loader_;
+  RegionLoader cold_loader_;
   SegmentFooters footers_;
-  std::unordered_map<RegionKey, std::shared_ptr<Opening>, RegionKeyHash> openings_;
+  Loads loads_;
+  Loads openings_;
+  /// The state does not know how large entries are; this follows those that were read lately.
+  std::size_t entry_bytes_ = 256u << 10;
+  std::size_t in_flight_ = 0;
+  rt::Event slot_free_;
+  Counter& corrupt_regions_;
 };
 
 }  // namespace weir::engine

@@ -17,16 +17,16 @@ using testing::EngineNode;
 using testing::quick_options;
 using testing::values_of;
 
-class SegmentReaderTest : public testing::ClusterFixture {
+class CacheFillerTest : public testing::ClusterFixture {
  protected:
   static constexpr int kPartitions = 5;
 
   /// One segment for each call, with a batch of `bytes` in each partition.
   void write(EngineNode& a, TopicId topic, std::size_t bytes, char fill) {
-    std::vector<ProduceItem> items;
+    std::vector<api::ProduceItem> items;
     for (int p = 0; p < kPartitions; ++p)
       items.push_back(batch_of({topic, PartitionIndex(p)}, {std::string(bytes, fill)}));
-    for (const ProduceOutcome& o : get(node("a"), a->produce(std::move(items), soon("a"))))
+    for (const api::ProduceOutcome& o : get(node("a"), a->produce(std::move(items), soon("a"))))
       ASSERT_TRUE(o.ok());
   }
   EngineNode& start_writer() {
@@ -54,7 +54,7 @@ class SegmentReaderTest : public testing::ClusterFixture {
     EngineNode& b = start(host);
     std::vector<std::string> answers;
     for (int p = 0; p < kPartitions; ++p) {
-      FetchedPartition got = fetch(host, b, {topic, PartitionIndex(p)}, Offset(0), 64u << 20);
+      api::FetchedPartition got = fetch(host, b, {topic, PartitionIndex(p)}, Offset(0), 64u << 20);
       if (got.failure)
         answers.emplace_back(to_string(got.failure->code));
       else
@@ -71,7 +71,7 @@ class SegmentReaderTest : public testing::ClusterFixture {
   std::uint64_t requests_ = 0;
 };
 
-TEST_F(SegmentReaderTest, damage_of_header_footer_or_trailer_is_noticed) {
+TEST_F(CacheFillerTest, damage_of_header_footer_or_trailer_is_noticed) {
   EngineNode& a = start_writer();
   TopicId topic = create_topic("a", a, "t", kPartitions);
   write(a, topic, 600, 'x');
@@ -90,7 +90,7 @@ TEST_F(SegmentReaderTest, damage_of_header_footer_or_trailer_is_noticed) {
   EXPECT_EQ(read_all(topic, 600), all_corrupt_);
 }
 
-TEST_F(SegmentReaderTest, damage_of_a_region_concerns_its_partition_alone) {
+TEST_F(CacheFillerTest, damage_of_a_region_concerns_its_partition_alone) {
   EngineNode& a = start_writer();
   TopicId topic = create_topic("a", a, "t", kPartitions);
   write(a, topic, 600, 'x');
@@ -103,7 +103,7 @@ TEST_F(SegmentReaderTest, damage_of_a_region_concerns_its_partition_alone) {
   EXPECT_EQ(std::ranges::count(answers, "ok"), kPartitions - 1);
 }
 
-TEST_F(SegmentReaderTest, another_segment_of_the_same_layout_is_not_served) {
+TEST_F(CacheFillerTest, another_segment_of_the_same_layout_is_not_served) {
   EngineNode& a = start_writer();
   TopicId first = create_topic("a", a, "one", kPartitions);
   TopicId second = create_topic("a", a, "two", kPartitions);
@@ -134,7 +134,7 @@ TEST_F(SegmentReaderTest, another_segment_of_the_same_layout_is_not_served) {
   EXPECT_EQ(read_all(first, 600), all_corrupt_);
 }
 
-TEST_F(SegmentReaderTest, a_small_segment_costs_one_request_a_region_and_a_large_one_two_more) {
+TEST_F(CacheFillerTest, a_small_segment_costs_one_request_a_region_and_a_large_one_two_more) {
   EngineNode& a = start_writer();
   TopicId small = create_topic("a", a, "small", kPartitions);
   write(a, small, 600, 'x');
@@ -147,14 +147,14 @@ TEST_F(SegmentReaderTest, a_small_segment_costs_one_request_a_region_and_a_large
   EXPECT_LE(requests_, std::uint64_t{kPartitions} + 2);
 }
 
-TEST_F(SegmentReaderTest, a_footer_longer_than_the_first_read_is_read_whole) {
+TEST_F(CacheFillerTest, a_footer_longer_than_the_first_read_is_read_whole) {
   EngineNode& a = start_writer();
   int partitions = 4'000;
   TopicId topic = create_topic("a", a, "t", partitions);
-  std::vector<ProduceItem> items;
+  std::vector<api::ProduceItem> items;
   for (int p = 0; p < partitions; ++p)
     items.push_back(batch_of({topic, PartitionIndex(p)}, {std::string(600, 'x')}));
-  for (const ProduceOutcome& o : get(node("a"), a->produce(std::move(items), soon("a"))))
+  for (const api::ProduceOutcome& o : get(node("a"), a->produce(std::move(items), soon("a"))))
     ASSERT_TRUE(o.ok());
   ASSERT_EQ(segments().size(), 1u);
   std::string bytes = content(segments().at(0));
@@ -162,7 +162,7 @@ TEST_F(SegmentReaderTest, a_footer_longer_than_the_first_read_is_read_whole) {
             kSegmentTailBytes);
   EngineNode& b = start("b");
   for (int p : {0, 1, 2'000, 3'999}) {
-    FetchedPartition got = fetch("b", b, {topic, PartitionIndex(p)}, Offset(0));
+    api::FetchedPartition got = fetch("b", b, {topic, PartitionIndex(p)}, Offset(0));
     ASSERT_TRUE(got.ok()) << got.failure->message;
     EXPECT_EQ(values_of(got.records).size(), 1u);
   }

@@ -5,7 +5,7 @@
 namespace weir::engine {
 namespace {
 
-/// Of a region with one part.
+/// What the cache counts for a region with one part, beside its bytes.
 constexpr std::size_t kHeld = Cache::kRegionBytes + Cache::kPartBytes;
 
 RegionKey key(std::uint64_t n) { return {n, 0, 0, 0}; }

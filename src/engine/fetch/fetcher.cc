@@ -8,8 +8,8 @@ namespace weir::engine {
 
 namespace {
 
-Offset limit_of(const state::PartitionInfo& info, Isolation isolation) {
-  return isolation == Isolation::read_committed ? info.last_stable : info.end;
+Offset limit_of(const api::PartitionInfo& info, api::Isolation isolation) {
+  return isolation == api::Isolation::read_committed ? info.last_stable : info.end;
 }
 
 }  // namespace
@@ -21,21 +21,22 @@ Fetcher::Fetcher(rt::Loop& loop, Follower& follower, Reader& reader, Metrics& me
       read_ahead_(loop),
       wakes_(metrics.counter("weir_fetch_wakes_total", "Parked fetches that a fold has woken")) {}
 
-Refusal Fetcher::refusal_of(const FetchItem& item) const {
+api::Refusal Fetcher::refusal_of(const api::FetchItem& item) const {
   auto info = follower_.state().partition(item.at);
   if (!info)
-    return follower_.state().topic(item.at.topic) ? Refusal::unknown_partition
-                                                  : Refusal::unknown_topic;
-  if (item.offset < info->start || item.offset > info->end) return Refusal::offset_out_of_range;
-  return Refusal::none;
+    return follower_.state().topic(item.at.topic) ? api::Refusal::unknown_partition
+                                                  : api::Refusal::unknown_topic;
+  if (item.offset < info->start || item.offset > info->end)
+    return api::Refusal::offset_out_of_range;
+  return api::Refusal::none;
 }
 
-void Fetcher::look_at(Call& call, std::uint32_t index) const {
-  const FetchItem& item = call.items[index];
+void Fetcher::recount(Call& call, std::uint32_t index) const {
+  const api::FetchItem& item = call.items[index];
   call.available_sum -= call.available[index];
   call.bad_count -= call.bad[index];
   call.available[index] = 0;
-  call.bad[index] = refusal_of(item) == Refusal::none ? 0 : 1;
+  call.bad[index] = refusal_of(item) == api::Refusal::none ? 0 : 1;
   call.bad_count += call.bad[index];
   if (call.bad[index]) return;
   auto info = follower_.state().partition(item.at);
@@ -53,22 +54,22 @@ void Fetcher::look_at(Call& call, std::uint32_t index) const {
   call.available_sum += call.available[index];
 }
 
-void Fetcher::look_at_all(Call& call) const {
-  for (std::uint32_t i = 0; i < call.items.size(); ++i) look_at(call, i);
+void Fetcher::recount_all(Call& call) const {
+  for (std::uint32_t i = 0; i < call.items.size(); ++i) recount(call, i);
 }
 
-rt::Task<std::vector<FetchedPartition>> Fetcher::fetch(std::vector<FetchItem> items,
-                                                       FetchOptions options,
-                                                       const bool* cancelled) {
+rt::Task<std::vector<api::FetchedPartition>> Fetcher::fetch(std::vector<api::FetchItem> items,
+                                                            api::FetchOptions options,
+                                                            const bool* cancelled) {
   Call call(loop_, std::move(items), options);
-  look_at_all(call);
+  recount_all(call);
   std::optional<Error> barrier_failure;
   if (call.bad_count > 0) {
     // At least a moment, so that max_wait 0 can still be told the truth.
     MonoTime deadline = std::max(options.deadline, loop_.now() + 5s);
     auto proved = co_await follower_.barrier(deadline);
     if (!proved) barrier_failure = proved.error();
-    look_at_all(call);
+    recount_all(call);
   }
   bool may_park = parked_ < kParkedFetchesMax && !barrier_failure;
   if (may_park && call.bad_count == 0 && call.available_sum < options.bytes_min &&
@@ -84,12 +85,12 @@ rt::Task<void> Fetcher::wait(Call& call, const bool* cancelled) {
   while (call.bad_count == 0 && call.available_sum < call.options.bytes_min) {
     if (cancelled && *cancelled) break;
     if (!co_await call.wake.wait_until(call.options.deadline)) break;
-    if (call.look_at_all) {
-      call.look_at_all = false;
+    if (call.recount_all) {
+      call.recount_all = false;
       call.changed.clear();
-      look_at_all(call);
+      recount_all(call);
     }
-    for (std::uint32_t index : call.changed) look_at(call, index);
+    for (std::uint32_t index : call.changed) recount(call, index);
     call.changed.clear();
   }
   unpark(call);
@@ -98,24 +99,31 @@ rt::Task<void> Fetcher::wait(Call& call, const bool* cancelled) {
 void Fetcher::park(Call& call) {
   ++parked_;
   calls_.push_back(&call);
-  for (std::uint32_t i = 0; i < call.items.size(); ++i)
-    waiters_[call.items[i].at].push_back({&call, i});
+  call.places.reserve(call.items.size());
+  for (std::uint32_t i = 0; i < call.items.size(); ++i) {
+    std::vector<Waiter>& waiters = waiters_[call.items[i].at];
+    call.places.push_back(waiters.size());
+    waiters.push_back({&call, i});
+  }
 }
 
 void Fetcher::unpark(Call& call) {
   --parked_;
   std::erase(calls_, &call);
-  for (const FetchItem& item : call.items) {
-    auto found = waiters_.find(item.at);
-    if (found == waiters_.end()) continue;
-    std::erase_if(found->second, [&](const Waiter& w) { return w.call == &call; });
+  for (std::size_t i = 0; i < call.items.size(); ++i) {
+    const auto found = waiters_.find(call.items[i].at);
+    // The last waiter fills the gap.
+    const Waiter last = found->second.back();
+    found->second[call.places[i]] = last;
+    last.call->places[last.index] = call.places[i];
+    found->second.pop_back();
     if (found->second.empty()) waiters_.erase(found);
   }
 }
 
-void Fetcher::on_changed(const std::vector<PartitionRef>& changed) {
+void Fetcher::on_changed(const std::vector<api::PartitionRef>& changed) {
   if (parked_ == 0) return;
-  for (const PartitionRef& at : changed) {
+  for (const api::PartitionRef& at : changed) {
     auto found = waiters_.find(at);
     if (found == waiters_.end()) continue;
     for (const Waiter& waiter : found->second) {
@@ -128,56 +136,64 @@ void Fetcher::on_changed(const std::vector<PartitionRef>& changed) {
 
 void Fetcher::wake_all() {
   for (Call* call : calls_) {
-    call->look_at_all = true;
+    call->recount_all = true;
     call->wake.notify_all();
   }
 }
 
 std::vector<Reader::Range> Fetcher::ranges_of(const Call& call) const {
   std::vector<Reader::Range> ranges;
-  std::size_t room = call.options.bytes_max;
-  for (std::size_t i = 0; i < call.items.size() && room > 0; ++i) {
+  for (std::size_t i = 0; i < call.items.size(); ++i) {
     if (call.available[i] == 0 || call.bad[i]) continue;
-    const FetchItem& item = call.items[i];
+    const api::FetchItem& item = call.items[i];
     auto info = follower_.state().partition(item.at);
     if (!info) continue;
-    std::size_t bytes = std::min<std::size_t>(item.bytes_max, room);
-    ranges.push_back({item.at, item.offset, limit_of(*info, call.options.isolation), bytes, true});
-    room -= bytes;
+    ranges.push_back({.at = item.at,
+                      .from = item.offset,
+                      .before = limit_of(*info, call.options.isolation),
+                      .bytes_max = item.bytes_max,
+                      .first_batch_always = true});
   }
   return ranges;
 }
 
-rt::Task<std::vector<FetchedPartition>> Fetcher::answer(Call& call,
-                                                        std::optional<Error> barrier_failure) {
-  co_await reader_.warm(ranges_of(call));
-  std::vector<FetchedPartition> out(call.items.size());
+rt::Task<std::vector<api::FetchedPartition>> Fetcher::answer(Call& call,
+                                                             std::optional<Error> barrier_failure) {
+  Reader::Reading reading = co_await reader_.warm(ranges_of(call), call.options.bytes_max,
+                                                  loop_.now() + Reader::kRoomWaitMax);
+  std::vector<api::FetchedPartition> out(call.items.size());
   std::size_t room = call.options.bytes_max;
   bool first = true;
   for (std::size_t i = 0; i < call.items.size(); ++i) {
-    const FetchItem& item = call.items[i];
-    FetchedPartition& answer = out[i];
+    const api::FetchItem& item = call.items[i];
+    api::FetchedPartition& answer = out[i];
     answer.refusal = refusal_of(item);
     auto info = follower_.state().partition(item.at);
     if (info) answer.info = *info;
-    if (answer.refusal != Refusal::none) {
-      // What could not be proved is not said.
+    if (answer.refusal != api::Refusal::none) {
+      // Without a barrier the refusal may be out of date, so the failure is reported.
       if (barrier_failure) answer.failure = *barrier_failure;
       continue;
     }
     Offset limit = limit_of(*info, call.options.isolation);
     if (item.offset >= limit || (room == 0 && !first)) continue;
-    Reader::Range range{item.at, item.offset, limit, std::min<std::size_t>(item.bytes_max, room),
-                        first};
-    auto records = co_await reader_.read(range);
+    Reader::Range range{.at = item.at,
+                        .from = item.offset,
+                        .before = limit,
+                        .bytes_max = std::min<std::size_t>(item.bytes_max, room),
+                        .first_batch_always = first};
+    auto records = co_await reader_.read(range, reading);
     if (!records) {
       // Reading may have folded what makes the request void: a new start, a deleted topic.
       answer.refusal = refusal_of(item);
       if (auto now = follower_.state().partition(item.at)) answer.info = *now;
-      if (answer.refusal == Refusal::none) answer.failure = records.error();
+      if (answer.refusal == api::Refusal::none) answer.failure = records.error();
       continue;
     }
     answer.records = std::move(*records);
+    // The answer is as good as full: further partitions would be loaded for nothing.
+    if (answer.records.empty() && room <= item.bytes_max && !first)
+      reading.loads = Reader::Reading::Loads::none;
     room -= std::min(room, answer.records.size());
     if (!answer.records.empty()) first = false;
   }
@@ -185,20 +201,23 @@ rt::Task<std::vector<FetchedPartition>> Fetcher::answer(Call& call,
   co_return out;
 }
 
-void Fetcher::read_ahead(const Call& call, const std::vector<FetchedPartition>& answers) {
+void Fetcher::read_ahead(const Call& call, const std::vector<api::FetchedPartition>& answers) {
   if (stopping_) return;
   std::vector<Reader::Range> ranges;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    const FetchItem& item = call.items[i];
-    // Who is given less than half of what was asked for has caught up.
+    const api::FetchItem& item = call.items[i];
+    // A consumer that gets less than half of what it asked for has caught up.
     if (answers[i].records.size() < item.bytes_max / 2 || answers[i].records.empty()) continue;
     std::size_t next = answers[i].records.size();
-    if (read_ahead_bytes_ + bytes + next > kReadAheadBytesMax) break;
+    if (read_ahead_bytes_ + bytes + next > reader_.read_ahead_bytes_max()) break;
     bytes += next;
     // What was just read is in memory, so loading from the same offset loads what follows it.
-    ranges.push_back(
-        {item.at, item.offset, limit_of(answers[i].info, call.options.isolation), 2 * next, true});
+    ranges.push_back({.at = item.at,
+                      .from = item.offset,
+                      .before = limit_of(answers[i].info, call.options.isolation),
+                      .bytes_max = 2 * next,
+                      .first_batch_always = true});
   }
   if (ranges.empty()) return;
   read_ahead_bytes_ += bytes;
@@ -211,7 +230,7 @@ rt::Task<void> Fetcher::stop() {
 }
 
 rt::Task<void> Fetcher::load_ahead(std::vector<Reader::Range> ranges, std::size_t bytes) {
-  co_await reader_.warm(std::move(ranges));
+  co_await reader_.warm(std::move(ranges), 2 * bytes, loop_.now());
   read_ahead_bytes_ -= bytes;
 }
 

@@ -1,24 +1,18 @@
 #include "engine/fetch/reader.h"
 
-#include <cstring>
+#include <algorithm>
 
 #include "engine/limits.h"
-#include "engine/segment/segment.h"
-#include "engine/segment/stamp.h"
 #include "record/batch_view.h"
+
+#include "rt/scope.h"
 
 namespace weir::engine {
 
 namespace {
 
-/// Names the inline section of an entry among the loads.
-constexpr std::uint64_t kWholeSection = ~0ull;
-
-std::string describe_object(const state::ObjectRef& object, const commitlog::CommitLog& log) {
-  if (object.is_inline)
-    return log.describe() + " position " + std::to_string(object.position.value);
-  return segment_name(object);
-}
+/// Spans that one read walks through; the list of them stays small beside their records.
+constexpr std::size_t kSpansPerReadMax = 8'192;
 
 }  // namespace
 
@@ -50,29 +44,18 @@ bool append_batches(const BytesChain& region, const Reader::Range& range, BytesC
   return out.size() < range.bytes_max;
 }
 
-Reader::Reader(Parts parts)
-    : parts_(parts),
-      slot_free_(parts.loop),
-      loads_total_(
-          parts.metrics.counter("weir_reader_loads_total", "Reads of objects for fetches")),
-      load_bytes_(parts.metrics.counter("weir_reader_load_bytes_total",
-                                        "Bytes read from objects for fetches")),
-      corrupt_regions_(parts.metrics.counter("weir_reader_corrupt_regions_total",
-                                             "Regions whose bytes did not match their checksums")),
-      segments_({parts.loop, parts.store, parts.cold_store, parts.follower, parts.workers,
-                 loads_total_, load_bytes_}) {}
+Reader::Reader(Parts parts) : parts_(parts), gate_(parts.loop, parts.cache), filler_(parts) {}
 
-rt::Task<Result<BytesChain>> Reader::read(Range range) {
-  auto records = co_await read_once(range);
+rt::Task<Result<BytesChain>> Reader::read(Range range, Reading& reading) {
+  auto records = co_await read_once(range, reading);
   if (records || !records.error().is(ErrorCode::not_found)) co_return records;
   // A peer has replaced the object since we folded; what replaced it is in the log by now.
   WEIR_CO_TRY(co_await parts_.follower.barrier(parts_.loop.now() + 5s));
-  records = co_await read_once(range);
+  records = co_await read_once(range, reading);
   if (!records && records.error().is(ErrorCode::not_found)) {
-    parts_.logger.error("object_missing", {{"topic_id", range.at.topic.hex()},
-                                           {"partition", range.at.partition.value},
-                                           {"offset", range.from.value},
-                                           {"error", records.error().message}});
+    const std::vector<state::SpanInfo> spans = spans_of(range);
+    if (!spans.empty() && spans.front().base <= range.from)
+      filler_.report_unreadable("object_missing", range.at, spans.front(), records.error());
     co_return fail(ErrorCode::unavailable,
                    records.error().message + "; the object is missing from the store");
   }
@@ -86,29 +69,99 @@ std::vector<state::SpanInfo> Reader::spans_of(const Range& range) const {
     if (span.base >= range.before) return false;
     spans.push_back(span);
     planned += span.bytes;
-    return planned < range.bytes_max;
+    return planned < range.bytes_max && spans.size() < kSpansPerReadMax;
   });
   return spans;
 }
 
-rt::Task<void> Reader::warm(std::vector<Range> ranges) {
-  rt::Scope loads(parts_.loop);
-  for (const Range& range : ranges) {
-    for (const state::SpanInfo& span : spans_of(range)) {
-      if (parts_.cache.holds(RegionKey::of(span.object, span.first_byte))) continue;
-      if (loads.running() >= kWarmRegionsMax) break;
-      loads.spawn(warm_one(range.at, span));
-    }
+std::size_t Reader::read_ahead_bytes_max() const {
+  return gate_.crowded() ? 0 : std::min(kReadAheadBytesMax, parts_.cache.catch_up_share());
+}
+
+/// The loads for one answer, and the memory that they take together.
+struct Reader::Plan {
+  struct Item {
+    api::PartitionRef at;
+    state::SpanInfo span;
+    std::size_t bytes = 0;
+  };
+
+  /// Returns false if the load does not fit. The first one always fits.
+  bool add(api::PartitionRef at, const state::SpanInfo& span, const LoadMemory& more) {
+    sum.region_bytes += more.region_bytes;
+    sum.passing_bytes += more.passing_bytes;
+    passing_max = std::max(passing_max, more.passing_bytes);
+    const std::size_t all =
+        sum.region_bytes + std::min(sum.passing_bytes, kLoadsInFlightMax * passing_max);
+    cut = !items.empty() && all > memory_max;
+    if (cut) return false;
+    memory = all;
+    items.push_back({at, span, more.region_bytes});
+    return true;
   }
+
+  std::size_t answer_bytes_max = 0;
+  std::size_t memory_max = 0;
+  /// If given, it keeps the regions that are in the cache.
+  Reading* reading = nullptr;
+
+  std::vector<Item> items;
+  std::size_t memory = 0;
+  bool cut = false;
+  LoadMemory sum;
+  std::size_t passing_max = 0;
+};
+
+void Reader::plan(const std::vector<Range>& ranges, Plan& plan) {
+  std::size_t left = std::max<std::size_t>(plan.answer_bytes_max, 1);
+  for (Range range : ranges) {
+    if (left == 0) return;
+    range.bytes_max = std::min(range.bytes_max, left);
+    std::size_t bytes = 0;
+    for (const state::SpanInfo& span : spans_of(range)) {
+      bytes += span.bytes;
+      if (const BytesChain* cached = parts_.cache.peek(RegionKey::of(span))) {
+        if (plan.reading != nullptr) plan.reading->regions.emplace(RegionKey::of(span), *cached);
+      } else if (plan.items.size() >= kWarmRegionsMax ||
+                 !plan.add(range.at, span, filler_.memory_for(range.at, span))) {
+        return;
+      }
+    }
+    left -= std::min(bytes, range.bytes_max);
+  }
+}
+
+rt::Task<Reader::Reading> Reader::warm(std::vector<Range> ranges, std::size_t bytes_max,
+                                       MonoTime deadline) {
+  Reading reading;
+  Plan wanted{.answer_bytes_max = bytes_max, .memory_max = parts_.cache.catch_up_share()};
+  plan(ranges, wanted);
+  if (wanted.items.empty()) co_return reading;
+  wanted.items = std::vector<Plan::Item>();
+  Cache::Room room = co_await gate_.take(wanted.memory, deadline);
+  // Regions have come and gone meanwhile, some to make this very room.
+  Plan granted{.answer_bytes_max = bytes_max, .memory_max = room.bytes(), .reading = &reading};
+  plan(ranges, granted);
+  if (room.bytes() < wanted.memory || !room.grow_to(granted.memory)) {
+    reading.loads = Reading::Loads::none;
+    co_return reading;
+  }
+  if (granted.cut) reading.loads = Reading::Loads::first;
+  rt::Scope loads(parts_.loop);
+  for (const Plan::Item& item : granted.items)
+    loads.spawn(warm_one(item.at, item.span, room.split(item.bytes), reading));
   co_await loads.join();
+  co_return reading;
 }
 
-rt::Task<void> Reader::warm_one(PartitionRef at, state::SpanInfo span) {
-  auto loaded = co_await region(at, span);
-  (void)loaded;  // The read that needs it meets the same error and reports it.
+rt::Task<void> Reader::warm_one(api::PartitionRef at, state::SpanInfo span, Cache::Room room,
+                                Reading& reading) {
+  auto loaded = co_await filler_.load(at, span, std::move(room));
+  // The read that needs it meets the same error and reports it.
+  if (loaded && !loaded->empty()) reading.regions.emplace(RegionKey::of(span), std::move(*loaded));
 }
 
-rt::Task<Result<BytesChain>> Reader::read_once(const Range& range) {
+rt::Task<Result<BytesChain>> Reader::read_once(const Range& range, Reading& reading) {
   std::vector<state::SpanInfo> spans = spans_of(range);
   // The log may have lost its beginning while an earlier try waited.
   if (!spans.empty() && spans.front().base > range.from)
@@ -116,117 +169,48 @@ rt::Task<Result<BytesChain>> Reader::read_once(const Range& range) {
                                              std::to_string(spans.front().base.value) + " by now");
   BytesChain out;
   for (const state::SpanInfo& span : spans) {
-    auto found = co_await region(range.at, span);
+    const BytesChain* present = parts_.cache.find(RegionKey::of(span));
+    if (present == nullptr && reading.regions.contains(RegionKey::of(span)))
+      present = &reading.regions.at(RegionKey::of(span));
+    if (present != nullptr) {
+      if (!append_batches(*present, range, out)) break;
+      continue;
+    }
+    const bool may_load = range.first_batch_always && out.empty()
+                              ? reading.loads != Reading::Loads::none
+                              : reading.loads == Reading::Loads::any && !gate_.crowded();
+    if (!may_load) break;
+    auto found = co_await load_unplanned(range.at, span);
     if (!found) {
       // What was read before the damage is still good; the next fetch begins at the damage and is
       // told.
       if (!out.empty()) break;
       co_return std::unexpected(found.error());
     }
-    if (!append_batches(*found, range, out)) break;
+    if (found->empty() || !append_batches(*found, range, out)) break;
   }
   co_return out;
 }
 
-rt::Task<Result<BytesChain>> Reader::region(PartitionRef at, state::SpanInfo span) {
-  RegionKey key = RegionKey::of(span.object, span.first_byte);
-  if (const BytesChain* cached = parts_.cache.find(key)) co_return *cached;
-  auto bytes = co_await load(at, span);
-  if (!bytes && bytes.error().is(ErrorCode::corrupt))
-    co_return report_corrupt(at, span, bytes.error());
-  if (!bytes) co_return std::unexpected(bytes.error());
-  // Another waiter of the same load may have been first: a region is stamped once.
-  if (const BytesChain* cached = parts_.cache.find(key)) co_return *cached;
-  bool is_final = span.object.is_final;
-  Result<void> intact = is_final ? verify_final_region(bytes->view(), span.base,
-                                                       Offset(span.base.value + span.records))
-                                 : verify_region(bytes->view(), span.records);
-  if (!intact) co_return report_corrupt(at, span, intact.error());
-  if (!is_final) stamp_region(bytes->mutable_view(), span.base, span.epoch);
-  parts_.cache.insert(key, *bytes, Cache::Age::catch_up);
-  co_return BytesChain(std::move(*bytes));
+rt::Task<Result<SharedBytes>> Reader::load_unplanned(api::PartitionRef at, state::SpanInfo span) {
+  const LoadMemory memory = filler_.memory_for(at, span);
+  Cache::Room room(parts_.cache);
+  if (!room.grow_to(memory.region_bytes + memory.passing_bytes)) co_return SharedBytes();
+  co_return co_await filler_.load(at, span, std::move(room));
 }
 
-std::unexpected<Error> Reader::report_corrupt(PartitionRef at, const state::SpanInfo& span,
-                                              const Error& error) {
-  corrupt_regions_.add();
-  std::string where = describe_object(span.object, parts_.log);
-  parts_.logger.error("corrupt_region", {{"object", where},
-                                         {"first_byte", span.first_byte},
-                                         {"bytes", span.bytes},
-                                         {"topic_id", at.topic.hex()},
-                                         {"partition", at.partition.value},
-                                         {"offset", span.base.value},
-                                         {"error", error.message}});
-  return with_context(error, where);
-}
-
-rt::Task<Result<SharedBytes>> Reader::load(PartitionRef at, const state::SpanInfo& span) {
-  std::uint64_t first_byte = span.first_byte;
-  std::size_t size = span.bytes;
-  RegionKey key = RegionKey::of(span.object, span.object.is_inline ? kWholeSection : first_byte);
-  std::shared_ptr<Load> load;
-  auto under_way = loads_.find(key);
-  if (under_way != loads_.end()) {
-    load = under_way->second;
-    while (!load->result)
-      co_await load->done.wait();  // The one who loads has the store's deadline.
-  } else {
-    load = std::make_shared<Load>(parts_.loop);
-    loads_.emplace(key, load);
-    co_await take_slot();
-    load->result = span.object.is_inline ? co_await load_inline_section(span.object)
-                                         : co_await load_segment_region(at, span);
-    give_slot();
-    loads_.erase(key);
-    load->done.notify_all();
-  }
-  if (!*load->result) co_return std::unexpected(load->result->error());
-  const SharedBytes& loaded = **load->result;
-  if (!span.object.is_inline) co_return loaded;
-  if (first_byte > loaded.size() || size > loaded.size() - first_byte)
-    co_return fail(ErrorCode::corrupt, "the entry is shorter than its spans");
-  // A copy, so that one small region in the cache does not hold the memory of a whole entry.
-  co_return SharedBytes::copy_of(loaded.slice(first_byte, size).view());
-}
-
-rt::Task<Result<SharedBytes>> Reader::load_segment_region(PartitionRef at, state::SpanInfo span) {
-  auto bytes = co_await segments_.load(at, span);
-  if (!bytes && !bytes.error().is(ErrorCode::corrupt))
-    co_return with_context(bytes.error(), segment_name(span.object));
-  co_return bytes;
-}
-
-rt::Task<Result<SharedBytes>> Reader::load_inline_section(state::ObjectRef object) {
-  std::string where = describe_object(object, parts_.log);
-  auto entry = co_await parts_.log.read(object.position);
-  loads_total_.add();
-  // Truncated: its data has been moved to a segment, as the log says by now.
-  if (!entry && entry.error().is(ErrorCode::precondition))
-    co_return fail(ErrorCode::not_found, where + " is below the floor");
-  if (!entry) co_return with_context(entry.error(), where);
-  if (!*entry) co_return fail(ErrorCode::not_found, where + " is absent");
-  load_bytes_.add((*entry)->size());
-  auto view = state::decode_entry(**entry);
-  if (!view) co_return with_context(view.error(), where);
-  std::uint64_t tag = 0;
-  std::memcpy(&tag, view->header.nonce.bytes.data(), sizeof tag);
-  if (tag != object.nonce_tag)
-    co_return fail(ErrorCode::not_found, where + " is another entry now");
-  auto section = state::inline_section(*view);
-  if (!section) co_return with_context(section.error(), where);
-  co_return section;
-}
-
-rt::Task<void> Reader::take_slot() {
-  while (in_flight_ >= kLoadsInFlightMax)
-    co_await slot_free_.wait();  // Freed by loads, which have deadlines.
-  ++in_flight_;
-}
-
-void Reader::give_slot() {
-  --in_flight_;
-  slot_free_.notify_one();
+rt::Task<Result<BytesChain>> Reader::region(api::PartitionRef at, state::SpanInfo span) {
+  if (const BytesChain* cached = parts_.cache.peek(RegionKey::of(span))) co_return *cached;
+  const LoadMemory memory = filler_.memory_for(at, span);
+  const std::size_t bytes = memory.region_bytes + memory.passing_bytes;
+  Cache::Room room = co_await gate_.take(bytes, parts_.loop.now() + kRoomWaitMax);
+  Result<SharedBytes> loaded;
+  if (room.bytes() == bytes) loaded = co_await filler_.load(at, span, std::move(room));
+  if (!loaded) co_return std::unexpected(loaded.error());
+  if (loaded->empty())
+    co_return fail(ErrorCode::unavailable,
+                   "readers hold all memory for records; ask again, or raise --memory");
+  co_return BytesChain(std::move(*loaded));
 }
 
 }  // namespace weir::engine

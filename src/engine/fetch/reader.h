@@ -1,91 +1,77 @@
 // Reader: turns spans of the state into record batches with final offsets.
 //
-// Sources in order: the cache, then the object (a ranged read of a segment, or the entry of an
-// inline span). Loads of the same region or entry are shared by all who wait for it, bounded in
-// number, and verified before they are used: that the object is the one that the span means
-// (segment_reader.h), each batch's CRC32C, and that the batches fill the span exactly. A region
-// that fails is named in the log, and only its partition answers `corrupt`. An object that is gone
-// was replaced or deleted by a peer: the reader folds what is new and looks again, and never calls
-// that corruption.
+// It takes regions from the cache, and has the missing ones loaded (cache_filler.h). A damaged
+// region makes only its own partition answer `corrupt`. An object that is gone was replaced or
+// deleted by a peer: the reader folds what is new and looks again, and never calls that corruption.
+//
+// A load has its memory of the cache's budget before it begins. A reader waits for that once, in
+// `warm`, while it holds nothing; what finds no room later is left out of its answer.
 #pragma once
 
-#include <memory>
 #include <unordered_map>
 #include <vector>
 
 #include "api/engine.h"
-#include "base/log.h"
-#include "base/metrics.h"
-#include "commitlog/commit_log.h"
 #include "engine/fetch/cache.h"
 #include "engine/fetch/cache_filler.h"
+#include "engine/fetch/cache_gate.h"
 #include "engine/log/follower.h"
-#include "objstore/object_store.h"
 
 namespace weir::engine {
 
 class Reader {
  public:
-  struct Parts {
-    rt::Loop& loop;
-    /// For what was written lately, and for the rest.
-    objstore::ObjectStore& store;
-    objstore::ObjectStore& cold_store;
-    rt::Workers* workers;
-    commitlog::CommitLog& log;
-    Follower& follower;
-    Cache& cache;
-    Logger& logger;
-    Metrics& metrics;
-  };
+  using Parts = CacheFiller::Parts;
   explicit Reader(Parts parts);
 
   struct Range {
-    PartitionRef at;
+    api::PartitionRef at;
     Offset from;
-    /// Nothing at or past this offset.
+    /// No batch is read that begins at or past this offset.
     Offset before;
     std::size_t bytes_max = 0;
     /// The first batch comes whole even above `bytes_max`.
     bool first_batch_always = false;
   };
-  /// Whole batches from the one that holds `from`. Empty at the end of the partition.
-  rt::Task<Result<BytesChain>> read(Range range);
-  /// Loads what `ranges` need and the cache lacks, side by side, so that the reads that follow find
-  /// it there. Failures are left to those reads.
-  rt::Task<void> warm(std::vector<Range> ranges);
+  /// What the reads for one answer share.
+  struct Reading {
+    /// Regions are also held here, because the cache may drop one while the next is loaded.
+    std::unordered_map<RegionKey, BytesChain, RegionKeyHash> regions;
+    /// What the reads may still load: `first` is the region of an answer's first batch.
+    enum class Loads : unsigned char { any, first, none } loads = Loads::any;
+  };
+  /// Loads what `ranges` need and the cache lacks, side by side, up to `bytes_max` of them together
+  /// and a quarter of the cache. Waits for memory until `deadline`. Failures are left to the reads.
+  rt::Task<Reading> warm(std::vector<Range> ranges, std::size_t bytes_max, MonoTime deadline);
+  /// Reads whole batches, beginning with the one that holds `from`. The result is empty at the end
+  /// of the partition, and if there is no memory to load them.
+  rt::Task<Result<BytesChain>> read(Range range, Reading& reading);
+  /// Returns the stamped region of one span. Waits for memory; `unavailable` if none comes.
+  rt::Task<Result<BytesChain>> region(api::PartitionRef at, state::SpanInfo span);
+
   /// More loads are wanted than may be under way at once.
-  bool loads_waiting() const { return slot_free_.has_waiters(); }
-  /// The stamped region of one span.
-  rt::Task<Result<BytesChain>> region(PartitionRef at, state::SpanInfo span);
+  bool loads_waiting() const { return filler_.loads_waiting(); }
+  /// What may be loaded before anybody asks for it: nothing while memory is short.
+  std::size_t read_ahead_bytes_max() const;
+  Cache& cache() { return parts_.cache; }
+
+  /// How long a reader waits for memory.
+  static constexpr Duration kRoomWaitMax = 5s;
 
  private:
-  struct Load {
-    explicit Load(rt::Loop& loop) : done(loop) {}
-    rt::Event done;
-    std::optional<Result<SharedBytes>> result;
-  };
-  using Loads = std::unordered_map<RegionKey, std::shared_ptr<Load>, RegionKeyHash>;
+  struct Plan;
 
   std::vector<state::SpanInfo> spans_of(const Range& range) const;
-  rt::Task<void> warm_one(PartitionRef at, state::SpanInfo span);
-  rt::Task<Result<BytesChain>> read_once(const Range& range);
-  rt::Task<Result<SharedBytes>> load(PartitionRef at, const state::SpanInfo& span);
-  rt::Task<Result<SharedBytes>> load_segment_region(PartitionRef at, state::SpanInfo span);
-  std::unexpected<Error> report_corrupt(PartitionRef at, const state::SpanInfo& span,
-                                        const Error& error);
-  rt::Task<Result<SharedBytes>> load_inline_section(state::ObjectRef object);
-  rt::Task<void> take_slot();
-  void give_slot();
+  void plan(const std::vector<Range>& ranges, Plan& plan);
+  rt::Task<void> warm_one(api::PartitionRef at, state::SpanInfo span, Cache::Room room,
+                          Reading& reading);
+  rt::Task<Result<BytesChain>> read_once(const Range& range, Reading& reading);
+  /// Loads a region that `warm` did not bring. The result is empty if memory is lacking.
+  rt::Task<Result<SharedBytes>> load_unplanned(api::PartitionRef at, state::SpanInfo span);
 
   Parts parts_;
-  Loads loads_;
-  std::size_t in_flight_ = 0;
-  rt::Event slot_free_;
-  Counter& loads_total_;
-  Counter& load_bytes_;
-  Counter& corrupt_regions_;
-  SegmentReader segments_;
+  CacheGate gate_;
+  CacheFiller filler_;
 };
 
 /// Appends to `out` the whole batches of `region` that reach `from` or beyond and begin before

@@ -2,7 +2,9 @@
 //
 // The state knows each span's greatest timestamp; the first span that reaches the asked time is
 // read, and its records decide. A header may promise a time that none of its records has, so the
-// search goes on to the next span then.
+// search goes on to the next span then. Batches are decompressed within the cache's budget; one
+// that would take more than a fifth of it counts as a whole, so a consumer may start early, never
+// late.
 #pragma once
 
 #include "api/engine.h"
@@ -11,8 +13,8 @@
 
 namespace weir::engine {
 
-/// One answer. The partition is known to exist or is refused, without a barrier; the caller runs
-/// one first.
-rt::Task<TimestampAnswer> find_timestamp(Follower& follower, Reader& reader, TimestampQuery query);
+/// Answers one query from the state as it is. The caller runs a barrier first.
+rt::Task<api::TimestampAnswer> find_timestamp(Follower& follower, Reader& reader,
+                                              api::TimestampQuery query);
 
 }  // namespace weir::engine

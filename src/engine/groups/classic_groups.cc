@@ -1,9 +1,8 @@
 #include "engine/groups/classic_groups.h"
 
-#include <algorithm>
-
-#include "engine/groups/rebalancer.h"
+#include "engine/groups/group_proposals.h"
 #include "engine/limits.h"
+#include "engine/log/outcomes.h"
 #include "state/commands/join_group.h"
 #include "state/commands/leave_group.h"
 #include "state/commands/sync_group.h"
@@ -13,90 +12,35 @@
 namespace weir::engine {
 
 using state::GroupPhase;
-using state::Refusal;
 
 namespace {
-
-/// Least and greatest pause of `run`: nothing is measured finer, and peers are noticed within.
-constexpr Duration kStepMin = 5ms;
-constexpr Duration kStepMax = 1s;
-constexpr Duration kProposeWaitMax = 30s;
-
-state::command::JoinGroup command_of(const JoinRequest& request) {
-  state::command::JoinGroup command;
-  command.group_id = request.group;
-  command.member_id = request.member;
-  command.new_member_id = request.new_member;
-  command.instance_id = request.instance;
-  command.require_known_member = request.require_known_member;
-  command.client_id = request.client_id;
-  command.client_host = request.client_host;
-  command.session_timeout_ms = request.session_timeout_ms;
-  command.rebalance_timeout_ms = request.rebalance_timeout_ms;
-  command.protocol_type = request.protocol_type;
-  for (const state::OfferedProtocol& protocol : request.protocols)
-    command.protocols.push_back({protocol.name, protocol.metadata});
-  command.group_size_max = request.group_size_max;
-  command.initial_delay_ms = request.initial_delay_ms;
-  return command;
-}
 
 Error stopping() { return {ErrorCode::cancelled, "the broker is stopping"}; }
 
 }  // namespace
 
-Groups::Groups(Parts parts, const Options& options)
-    : parts_(parts),
-      // Twice the rarest pace of ClusterEngine::poll_pace, and a little.
-      clock_(parts.loop, parts.follower, options.session_timeout * 2 / 3 + 1s),
-      liveness_({parts.loop, parts.follower, parts.proposer, parts.membership, clock_, parts.logger,
-                 parts.metrics}),
-      timers_({parts.loop, parts.follower, parts.proposer, clock_}),
-      offset_expiry_({parts.loop, parts.follower, parts.proposer, parts.logger}, options),
-      wake_(parts.loop) {}
-
-// --- time ---
-
-rt::Task<void> Groups::run() {
-  while (!stopping_) {
-    clock_.advance();
-    co_await liveness_.act();
-    co_await timers_.act();
-    co_await offset_expiry_.act();
-    const MonoTime now = parts_.loop.now();
-    const MonoTime due =
-        std::min({liveness_.next_due(), timers_.next_due(), offset_expiry_.next_due()});
-    co_await wake_.wait_until(std::clamp<MonoTime>(due, now + kStepMin, now + kStepMax));
-  }
-}
-
-void Groups::stop() {
+void ClassicGroups::stop() {
   stopping_ = true;
-  wake_.notify_all();
   wake_all();
 }
 
-void Groups::on_changed(const state::ChangedGroups& changed) {
-  clock_.advance();
-  liveness_.on_changed(changed);
-  timers_.on_changed(changed);
+void ClassicGroups::on_changed(const state::ChangedGroups& changed) {
   if (changed.all) return wake_all();
   for (const std::string& id : changed.groups) {
     const auto [first, last] = waiters_.equal_range(id);
-    for (auto at = first; at != last; ++at) at->second->wake.notify_all();
+    for (auto at = first; at != last; ++at) at->second->notify_all();
   }
-  if (!changed.groups.empty()) wake_.notify_all();
 }
 
-void Groups::wake_all() {
-  for (auto& [id, waiter] : waiters_) waiter->wake.notify_all();
+void ClassicGroups::wake_all() {
+  for (auto& [id, waiter] : waiters_) waiter->notify_all();
 }
 
 // --- parking ---
 
-/// A request that waits at its group; its member is alive as long. Ends by itself.
-struct Groups::Parking {
-  Parking(Groups& groups, std::string group_id, std::string member_id, MonoTime until,
+/// A request that waits for its group. Its member counts as alive while this object lives.
+struct ClassicGroups::Parking {
+  Parking(ClassicGroups& groups, std::string group_id, std::string member_id, MonoTime until,
           const bool* cancel)
       : owner(groups),
         group(std::move(group_id)),
@@ -105,31 +49,34 @@ struct Groups::Parking {
         cancelled(cancel),
         waiter(groups.parts_.loop),
         at(groups.waiters_.emplace(group, &waiter)) {
-    ++owner.parked_;
-    owner.liveness_.park(group, member);
+    owner.parts_.liveness.park(group, member);
   }
   Parking(const Parking&) = delete;
   Parking& operator=(const Parking&) = delete;
   ~Parking() {
     owner.waiters_.erase(at);
-    --owner.parked_;
-    owner.liveness_.unpark(group, member);
+    owner.parts_.liveness.unpark(group, member);
   }
 
-  Groups& owner;
+  ClassicGroups& owner;
   std::string group;
   std::string member;
   MonoTime deadline;
   const bool* cancelled;
-  Waiter waiter;
-  std::multimap<std::string, Waiter*, std::less<>>::iterator at;
+  rt::Event waiter;
+  std::multimap<std::string, rt::Event*, std::less<>>::iterator at;
   std::optional<Error> why;
 };
 
-rt::Task<bool> Groups::wait(Parking& parking) {
-  const bool in_time = co_await parking.waiter.wake.wait_until(parking.deadline);
-  const bool cancelled = parking.cancelled != nullptr && *parking.cancelled;
-  if (stopping_ || cancelled) {
+rt::Task<bool> ClassicGroups::wait(Parking& parking) {
+  const auto given_up = [&] {
+    return stopping_ || (parking.cancelled != nullptr && *parking.cancelled);
+  };
+  // What happened while the request waited for the log wakes nobody any more.
+  bool in_time = true;
+  if (!given_up() && parts_.follower.halted().empty())
+    in_time = co_await parking.waiter.wait_until(parking.deadline);
+  if (given_up()) {
     parking.why = stopping();
   } else if (!parts_.follower.halted().empty()) {
     parking.why = Error{ErrorCode::unavailable, parts_.follower.halted()};
@@ -139,35 +86,19 @@ rt::Task<bool> Groups::wait(Parking& parking) {
   co_return !parking.why;
 }
 
-rt::Task<Result<state::CommandOutcome>> Groups::propose(Proposal proposal, MonoTime deadline) {
-  if (stopping_) co_return std::unexpected(stopping());
-  if (proposal.body.size() > kGroupCommandBytesMax)
-    co_return fail(ErrorCode::too_large,
-                   "a change of a group may take " + std::to_string(kGroupCommandBytesMax) +
-                       " bytes; send less metadata, or fewer partitions at a time");
-  // A join may wait for minutes, but not for the log: its client would learn nothing of the outage.
-  const MonoTime patience = parts_.loop.now() + kProposeWaitMax;
-  co_return co_await parts_.proposer.propose(std::move(proposal), std::min(deadline, patience));
-}
-
-bool Groups::is_consumer_group(const std::string& id) const {
-  const state::Group* group = state().groups().find(id);
-  return group != nullptr && group->consumer() != nullptr && consumer_ != nullptr;
-}
-
-Refusal Groups::who_is_gone(std::string_view group,
-                            const std::optional<std::string>& instance) const {
+api::Refusal ClassicGroups::refusal_for_absent(std::string_view group,
+                                               const std::optional<std::string>& instance) const {
   const state::GroupTable& table = state().groups();
   const state::Slot slot = table.find_slot(group);
   const bool taken =
       slot != state::kNoSlot && instance && table.find_instance(slot, *instance) != state::kNoSlot;
-  return taken ? Refusal::fenced_instance : Refusal::unknown_member;
+  return taken ? api::Refusal::fenced_instance : api::Refusal::unknown_member;
 }
 
 // --- joining ---
 
-void Groups::fill(const state::Group& group, const state::GroupMember& member,
-                  JoinAnswer& answer) const {
+void ClassicGroups::fill_join_answer(const state::Group& group, const state::GroupMember& member,
+                                     api::JoinAnswer& answer) const {
   answer.generation = group->generation;
   answer.protocol_type = group->protocol_type;
   answer.protocol_name = group->protocol_name;
@@ -177,40 +108,66 @@ void Groups::fill(const state::Group& group, const state::GroupMember& member,
   for (state::Slot slot : group.members) {
     const state::GroupMember& other = state().groups().member(slot);
     if (other.pending()) continue;
-    JoinedMember& out = answer.members.emplace_back();
+    api::JoinedMember& out = answer.members.emplace_back();
     out.id = other->id;
     out.instance = other->instance;
-    for (const state::OfferedProtocol& protocol : other->protocols)
+    for (const api::OfferedProtocol& protocol : other->protocols)
       if (protocol.name == group->protocol_name) out.metadata = protocol.metadata;
   }
 }
 
-bool Groups::look_at_join(const JoinRequest& request, const std::string& member,
-                          std::int32_t generation, JoinAnswer& answer) const {
+bool ClassicGroups::try_answer_join(const api::JoinRequest& request, const std::string& member,
+                                    std::int32_t generation, api::JoinAnswer& answer) const {
   const state::Group* group = state().groups().find(request.group);
   if (group != nullptr && group->consumer() != nullptr) {
     // It became a consumer group while the request waited: joining again says how to go on.
-    answer.refusal = Refusal::rebalance_in_progress;
+    answer.refusal = api::Refusal::rebalance_in_progress;
     return true;
   }
   const state::GroupMember* found =
       group == nullptr ? nullptr : state().groups().find_member(*group, member);
   if (found == nullptr || found->pending()) {
-    answer.refusal = who_is_gone(request.group, request.instance);
+    answer.refusal = refusal_for_absent(request.group, request.instance);
     return true;
   }
   if ((*group)->generation < generation) return false;
-  fill(*group, *found, answer);
+  fill_join_answer(*group, *found, answer);
   return true;
 }
 
-rt::Task<JoinAnswer> Groups::join(JoinRequest request, MonoTime deadline, const bool* cancelled) {
-  JoinAnswer answer;
-  if (parked_ >= kParkedGroupCallsMax) {
+rt::Task<api::JoinAnswer> ClassicGroups::join(api::JoinRequest request, MonoTime deadline,
+                                              const bool* cancelled) {
+  api::JoinAnswer answer;
+  if (parked() >= kParkedGroupCallsMax) {
     answer.failure = Error{ErrorCode::unavailable, "too many joins wait at this broker"};
     co_return answer;
   }
-  auto outcome = co_await propose(make_proposal(command_of(request)), deadline);
+  // A static member takes its own place when it comes again.
+  if (!request.member.empty() || request.instance)
+    co_return co_await join_and_wait(std::move(request), deadline, cancelled);
+  state::command::LeaveGroup leave;
+  leave.group_id = request.group;
+  leave.members.push_back({request.new_member, std::nullopt});
+  answer = co_await join_and_wait(std::move(request), deadline, cancelled);
+  if (answer.ok() && cancelled != nullptr && *cancelled) {
+    answer = api::JoinAnswer();
+    answer.failure = stopping();
+  }
+  // Its client does not learn the id and comes again under another. This lands behind the join.
+  if (answer.failure || answer.refusal == api::Refusal::rebalance_in_progress)
+    parts_.proposer.submit(make_proposal(leave), nullptr);
+  co_return answer;
+}
+
+rt::Task<api::JoinAnswer> ClassicGroups::join_and_wait(api::JoinRequest request, MonoTime deadline,
+                                                       const bool* cancelled) {
+  api::JoinAnswer answer;
+  parts_.liveness.heard(request.group, request.member);
+  if (is_consumer_group(request.group))
+    static_cast<api::Outcome&>(answer) = co_await mixed_.check_instance(request, deadline);
+  if (!answer.ok()) co_return answer;
+  auto outcome =
+      co_await parts_.for_clients.propose(make_perishable(join_command(request)), deadline);
   if (!outcome) {
     answer.failure = outcome.error();
     co_return answer;
@@ -221,15 +178,16 @@ rt::Task<JoinAnswer> Groups::join(JoinRequest request, MonoTime deadline, const 
   const state::JoinResult result = state::join_result(value);
   const std::int32_t generation = state::join_generation(value);
   const std::string member = request.member.empty() ? request.new_member : request.member;
+  parts_.liveness.heard(request.group, member);
   answer.member = member;
   answer.member_id_required = result == state::JoinResult::member_id_required;
   if (answer.member_id_required) co_return answer;
   answer.skip_assignment = result == state::JoinResult::replaced;
   if (is_consumer_group(request.group))
-    co_return co_await consumer_->finish_join(std::move(request), member, deadline);
+    co_return co_await mixed_.finish_join(std::move(request), member, deadline);
 
   Parking parking(*this, request.group, member, deadline, cancelled);
-  while (!look_at_join(request, member, generation, answer)) {
+  while (!try_answer_join(request, member, generation, answer)) {
     if (co_await wait(parking)) continue;
     answer.failure = parking.why;
     break;
@@ -240,20 +198,20 @@ rt::Task<JoinAnswer> Groups::join(JoinRequest request, MonoTime deadline, const 
 
 // --- syncing ---
 
-bool Groups::look_at_sync(const MemberId& from, SyncAnswer& answer) const {
+bool ClassicGroups::try_answer_sync(const api::MemberId& from, api::SyncAnswer& answer) const {
   if (is_consumer_group(from.group)) {
-    answer.refusal = Refusal::rebalance_in_progress;
+    answer.refusal = api::Refusal::rebalance_in_progress;
     return true;
   }
   const state::Group* group = state().groups().find(from.group);
   const state::GroupMember* member =
       group == nullptr ? nullptr : state().groups().find_member(*group, from.member);
   if (member == nullptr || member->pending()) {
-    answer.refusal = who_is_gone(from.group, from.instance);
+    answer.refusal = refusal_for_absent(from.group, from.instance);
     return true;
   }
   if ((*group)->generation != from.generation || (*group)->phase == GroupPhase::preparing) {
-    answer.refusal = Refusal::rebalance_in_progress;
+    answer.refusal = api::Refusal::rebalance_in_progress;
     return true;
   }
   if ((*group)->phase != GroupPhase::stable) return false;
@@ -263,8 +221,9 @@ bool Groups::look_at_sync(const MemberId& from, SyncAnswer& answer) const {
   return true;
 }
 
-rt::Task<SyncAnswer> Groups::sync(SyncRequest request, MonoTime deadline, const bool* cancelled) {
-  SyncAnswer answer;
+rt::Task<api::SyncAnswer> ClassicGroups::sync(api::SyncRequest request, MonoTime deadline,
+                                              const bool* cancelled) {
+  api::SyncAnswer answer;
   state::command::SyncGroup command;
   command.group_id = request.from.group;
   command.member_id = request.from.member;
@@ -274,17 +233,19 @@ rt::Task<SyncAnswer> Groups::sync(SyncRequest request, MonoTime deadline, const 
   command.protocol_name = std::move(request.protocol_name);
   for (auto& [member, assignment] : request.assignments)
     command.assignments.push_back({std::move(member), std::move(assignment)});
-  auto outcome = co_await propose(make_proposal(command), deadline);
+  parts_.liveness.heard(request.from.group, request.from.member);
+  auto outcome = co_await parts_.for_clients.propose(make_perishable(command), deadline);
   if (!outcome) {
     answer.failure = outcome.error();
     co_return answer;
   }
   answer.refusal = outcome->refusal;
+  parts_.liveness.heard(request.from.group, request.from.member);
   if (!answer.ok()) co_return answer;
   if (is_consumer_group(request.from.group))
-    co_return consumer_->finish_sync(request.from.group, request.from.member);
+    co_return mixed_.finish_sync(request.from.group, request.from.member);
   Parking parking(*this, request.from.group, request.from.member, deadline, cancelled);
-  while (!look_at_sync(request.from, answer)) {
+  while (!try_answer_sync(request.from, answer)) {
     if (co_await wait(parking)) continue;
     answer.failure = parking.why;
     break;
@@ -294,59 +255,51 @@ rt::Task<SyncAnswer> Groups::sync(SyncRequest request, MonoTime deadline, const 
 
 // --- heartbeats and leaving ---
 
-Refusal Groups::judge_heartbeat(const MemberId& from) const {
-  if (is_consumer_group(from.group)) return consumer_->judge_classic_heartbeat(from);
+api::Refusal ClassicGroups::check_heartbeat(const api::MemberId& from) const {
+  if (is_consumer_group(from.group)) return mixed_.check_heartbeat(from);
   const state::GroupTable& table = state().groups();
   const state::Slot slot = table.find_slot(from.group);
-  if (slot == state::kNoSlot) return Refusal::unknown_member;
+  if (slot == state::kNoSlot) return api::Refusal::unknown_member;
   const state::Group& group = table.group(slot);
-  const Refusal refusal = check_member(table, {slot, from.member, from.instance}, from.generation);
-  if (refusal != Refusal::none) return refusal;
-  if (group->phase == GroupPhase::empty) return Refusal::unknown_member;
-  return group->phase == GroupPhase::preparing ? Refusal::rebalance_in_progress : Refusal::none;
+  const api::Refusal refusal =
+      check_member(table, {slot, from.member, from.instance}, from.generation);
+  if (refusal != api::Refusal::none) return refusal;
+  if (group->phase == GroupPhase::empty) return api::Refusal::unknown_member;
+  return group->phase == GroupPhase::preparing ? api::Refusal::rebalance_in_progress
+                                               : api::Refusal::none;
 }
 
-rt::Task<GroupOutcome> Groups::heartbeat(MemberId from, MonoTime deadline) {
-  GroupOutcome outcome;
-  outcome.refusal = judge_heartbeat(from);
+rt::Task<api::Outcome> ClassicGroups::heartbeat(api::MemberId from, MonoTime deadline) {
+  api::Outcome outcome;
+  outcome.refusal = check_heartbeat(from);
   const auto harmless = [&] {
-    return outcome.ok() || outcome.refusal == Refusal::rebalance_in_progress;
+    return outcome.ok() || outcome.refusal == api::Refusal::rebalance_in_progress;
   };
   if (!harmless()) {
     // What this broker has folded may accept but not refuse. The group may also be of the other
     // kind by then.
     auto proved = co_await parts_.follower.barrier(deadline);
-    if (!proved) co_return GroupOutcome{.failure = proved.error()};
-    outcome.refusal = judge_heartbeat(from);
+    if (!proved) co_return api::Outcome{.failure = proved.error()};
+    outcome.refusal = check_heartbeat(from);
   }
   if (!harmless()) co_return outcome;
-  liveness_.heard(from.group, from.member);
+  parts_.liveness.heard(from.group, from.member);
   if (is_consumer_group(from.group) &&
-      co_await consumer_->fence_classic(from.group, from.member, deadline))
-    outcome.refusal = Refusal::unknown_member;
+      co_await mixed_.fence_if_late(from.group, from.member, deadline))
+    outcome.refusal = api::Refusal::unknown_member;
   co_return outcome;
 }
 
-rt::Task<std::vector<GroupOutcome>> Groups::leave(std::string group, std::vector<LeavingId> members,
-                                                  MonoTime deadline) {
-  std::vector<GroupOutcome> outcomes(members.size());
+rt::Task<std::vector<api::Outcome>> ClassicGroups::leave(std::string group,
+                                                         std::vector<api::LeavingId> members,
+                                                         MonoTime deadline) {
   state::command::LeaveGroup command;
   command.group_id = group;
-  for (LeavingId& member : members)
+  for (api::LeavingId& member : members)
     command.members.push_back({std::move(member.member), std::move(member.instance)});
-  auto outcome = co_await propose(make_proposal(command), deadline);
-  for (std::size_t i = 0; i < outcomes.size(); ++i) {
-    if (!outcome) {
-      outcomes[i].failure = outcome.error();
-    } else if (outcome->refusal != Refusal::none || i >= outcome->items.size()) {
-      outcomes[i].refusal =
-          outcome->refusal == Refusal::none ? Refusal::malformed : outcome->refusal;
-    } else {
-      outcomes[i].refusal = outcome->items[i].refusal;
-    }
-  }
-  if (is_consumer_group(group)) consumer_->after_leave(group);
-  co_return outcomes;
+  auto outcome = co_await parts_.for_clients.propose(make_proposal(command), deadline);
+  if (is_consumer_group(group)) mixed_.finish_leave(group);
+  co_return item_outcomes(outcome, members.size());
 }
 
 }  // namespace weir::engine

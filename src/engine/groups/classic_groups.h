@@ -1,4 +1,4 @@
-// Groups: the classic protocol and the offsets of groups of every kind, at one broker.
+// ClassicGroups: serves the members of groups of the classic protocol.
 //
 // What changes a group is proposed as a command; what a client is told comes from the fold: from
 // the outcome of its own command, or from the state as the fold left it. A JoinGroup or SyncGroup
@@ -6,109 +6,70 @@
 // so it is answered wherever it waits. Parked members count as alive. Heartbeats are answered from
 // the state as it is here; a refusal is said after a barrier only.
 //
-// `run` measures time for all groups (group_liveness.h, group_timers.h) and expires old offsets.
+// A client that was told of a failure has gone on, so its command is taken back
+// (group_proposals.h), and a member whose id nobody was told leaves again.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "api/groups.h"
-#include "base/log.h"
-#include "base/metrics.h"
-#include "engine/groups/group_clock.h"
-#include "engine/groups/group_liveness.h"
-#include "engine/groups/group_timers.h"
-#include "engine/groups/offset_expiry.h"
-#include "engine/log/follower.h"
-#include "engine/log/proposer.h"
-#include "engine/members/membership.h"
-#include "engine/options.h"
+#include "engine/groups/group_parts.h"
+#include "engine/groups/mixed_groups.h"
 #include "rt/event.h"
 
 namespace weir::engine {
 
-class ConsumerGroups;
-
-class Groups final : public GroupApi {
+class ClassicGroups final : public api::GroupApi {
  public:
-  struct Parts {
-    rt::Loop& loop;
-    Follower& follower;
-    Proposer& proposer;
-    const Membership& membership;
-    Logger& logger;
-    Metrics& metrics;
-  };
-  Groups(Parts parts, const Options& options);
+  ClassicGroups(GroupParts parts, Rebalancer& rebalancer)
+      : parts_(parts), mixed_(parts, rebalancer) {}
 
-  rt::Task<JoinAnswer> join(JoinRequest request, MonoTime deadline, const bool* cancelled) override;
-  rt::Task<SyncAnswer> sync(SyncRequest request, MonoTime deadline, const bool* cancelled) override;
-  rt::Task<GroupOutcome> heartbeat(MemberId from, MonoTime deadline) override;
-  rt::Task<std::vector<GroupOutcome>> leave(std::string group, std::vector<LeavingId> members,
+  rt::Task<api::JoinAnswer> join(api::JoinRequest request, MonoTime deadline,
+                                 const bool* cancelled) override;
+  rt::Task<api::SyncAnswer> sync(api::SyncRequest request, MonoTime deadline,
+                                 const bool* cancelled) override;
+  rt::Task<api::Outcome> heartbeat(api::MemberId from, MonoTime deadline) override;
+  rt::Task<std::vector<api::Outcome>> leave(std::string group, std::vector<api::LeavingId> members,
                                             MonoTime deadline) override;
-  rt::Task<std::vector<GroupOutcome>> commit_offsets(MemberId from,
-                                                     std::vector<OffsetToCommit> offsets,
-                                                     MonoTime deadline) override;
-  FetchedOffsets read_offsets(const OffsetsQuery& query) const override;
-  std::size_t offsets_bytes(const OffsetsQuery& query) const override;
-  rt::Task<std::vector<GroupOutcome>> delete_offsets(std::string group,
-                                                     std::vector<state::PartitionRef> partitions,
-                                                     MonoTime deadline) override;
-  rt::Task<std::vector<GroupOutcome>> delete_groups(std::vector<std::string> groups,
-                                                    MonoTime deadline) override;
-  rt::Task<std::vector<DescribedGroup>> describe_groups(std::vector<std::string> groups,
-                                                        MonoTime deadline) override;
-  rt::Task<Result<std::vector<GroupListing>>> list_groups(MonoTime deadline) override;
 
-  /// After each fold.
+  /// Wakes the requests that are parked under these groups.
   void on_changed(const state::ChangedGroups& changed);
-  /// Lets parked requests look at their `cancelled` flag.
+  /// Lets parked requests check their `cancelled` flag.
   void wake_all();
-  std::size_t parked() const { return parked_; }
-  GroupLiveness& liveness() { return liveness_; }
-  /// Who knows what to tell a member of the classic protocol in a group of the consumer protocol.
-  void set_consumer_groups(ConsumerGroups* consumer) { consumer_ = consumer; }
-  const GroupClock& clock() const { return clock_; }
-
-  rt::Task<void> run();
-  /// Parked requests end.
+  std::size_t parked() const { return waiters_.size(); }
+  /// Ends all parked requests.
   void stop();
 
  private:
-  /// One parked request.
-  struct Waiter {
-    explicit Waiter(rt::Loop& loop) : wake(loop) {}
-    rt::Event wake;
-  };
-  /// Parks until something changed in the group. False: the wait is over, for `why`.
   struct Parking;
+  /// Waits until the group changes. Returns false if the request must end; `parking` says why.
   rt::Task<bool> wait(Parking& parking);
 
-  rt::Task<Result<state::CommandOutcome>> propose(Proposal proposal, MonoTime deadline);
-  const state::State& state() const { return parts_.follower.state(); }
-  bool is_consumer_group(const std::string& id) const;
-  /// Whether the answer to a join is there, and what it is.
-  bool look_at_join(const JoinRequest& request, const std::string& member, std::int32_t generation,
-                    JoinAnswer& answer) const;
-  bool look_at_sync(const MemberId& from, SyncAnswer& answer) const;
-  void fill(const state::Group& group, const state::GroupMember& member, JoinAnswer& answer) const;
-  state::Refusal judge_heartbeat(const MemberId& from) const;
-  state::Refusal who_is_gone(std::string_view group,
-                             const std::optional<std::string>& instance) const;
-  DescribedGroup describe(const std::string& id) const;
+  rt::Task<api::JoinAnswer> join_and_wait(api::JoinRequest request, MonoTime deadline,
+                                          const bool* cancelled);
+  const state::State& state() const { return parts_.state(); }
+  bool is_consumer_group(const std::string& id) const {
+    return parts_.consumer_group(id) != nullptr;
+  }
+  /// These two fill in `answer`, or return false if the request has to wait longer.
+  bool try_answer_join(const api::JoinRequest& request, const std::string& member,
+                       std::int32_t generation, api::JoinAnswer& answer) const;
+  bool try_answer_sync(const api::MemberId& from, api::SyncAnswer& answer) const;
+  void fill_join_answer(const state::Group& group, const state::GroupMember& member,
+                        api::JoinAnswer& answer) const;
+  api::Refusal check_heartbeat(const api::MemberId& from) const;
+  api::Refusal refusal_for_absent(std::string_view group,
+                                  const std::optional<std::string>& instance) const;
 
-  Parts parts_;
-  GroupClock clock_;
-  GroupLiveness liveness_;
-  GroupTimers timers_;
-  OffsetExpiry offset_expiry_;
-  ConsumerGroups* consumer_ = nullptr;
-  std::multimap<std::string, Waiter*, std::less<>> waiters_;
-  std::size_t parked_ = 0;
+  GroupParts parts_;
+  MixedGroups mixed_;
+  /// Each parked request has one event here, under the id of its group.
+  std::multimap<std::string, rt::Event*, std::less<>> waiters_;
   bool stopping_ = false;
-  rt::Event wake_;
 };
 
 }  // namespace weir::engine

@@ -1,4 +1,4 @@
-// Groups of the classic protocol on one and on several brokers: docs/design.md, 9.
+// Groups of the classic protocol on one and on several brokers:
 #include <gtest/gtest.h>
 
 #include "engine/testing/groups_fixture.h"
@@ -13,14 +13,14 @@ class GroupsTest : public testing::GroupsFixture {};
 
 TEST_F(GroupsTest, a_group_forms_and_its_leader_assigns) {
   EngineNode& a = start("a");
-  JoinRequest first = join_of("m1");
+  api::JoinRequest first = join_of("m1");
   first.initial_delay_ms = 3'000;
   auto& one = join_later("a", a, std::move(first));
-  JoinRequest second = join_of("m2");
+  api::JoinRequest second = join_of("m2");
   second.initial_delay_ms = 3'000;
   auto& two = join_later("a", a, std::move(second));
   EXPECT_FALSE(one.has_value()) << "the initial delay runs";
-  EXPECT_EQ(a->status().parked_group_calls, 2u);
+  EXPECT_EQ(a->parked_group_calls(), 2u);
   ASSERT_TRUE(world_.run_while([&] { return !one || !two; }, 10s));
   EXPECT_EQ(one->generation, 1);
   EXPECT_EQ(one->leader, "m1");
@@ -34,13 +34,13 @@ TEST_F(GroupsTest, a_group_forms_and_its_leader_assigns) {
   EXPECT_EQ(as_text(sync("a", a, sync_of("m1", 1, {"m1", "m2"})).assignment.view()), "for m1");
   ASSERT_TRUE(world_.run_while([&] { return !follower; }, 1s));
   EXPECT_EQ(as_text(follower->assignment.view()), "for m2");
-  EXPECT_EQ(beat("a", a, "m1", 1), Refusal::none);
+  EXPECT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
 }
 
 TEST_F(GroupsTest, the_initial_delay_is_extended_while_members_come) {
   EngineNode& a = start("a");
   const auto with_delay = [](const std::string& member) {
-    JoinRequest request = join_of(member);
+    api::JoinRequest request = join_of(member);
     request.initial_delay_ms = 3'000;
     return request;
   };
@@ -55,20 +55,20 @@ TEST_F(GroupsTest, the_initial_delay_is_extended_while_members_come) {
 
 TEST_F(GroupsTest, a_lone_broker_writes_nothing_for_a_steady_group) {
   EngineNode& a = start("a");
-  settle("a", a, "m1");
-  const Position before = a->status().folded;
+  join_and_sync("a", a, "m1");
+  const Position before = a->folded();
   for (int i = 0; i < 20; ++i) {
     world_.run_for(3s);
-    ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none);
+    ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
   }
-  EXPECT_EQ(a->status().folded, before);
+  EXPECT_EQ(a->folded(), before);
 }
 
 TEST_F(GroupsTest, a_session_counts_from_when_the_heartbeat_came) {
   EngineNode& a = start("a");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   world_.run_for(4900ms);
-  ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none);
+  ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
   world_.run_for(5500ms);
   EXPECT_EQ(group(a)->counts.members, 1u) << "silent for 5.5 s of 6 s";
   world_.run_for(1s);
@@ -77,35 +77,35 @@ TEST_F(GroupsTest, a_session_counts_from_when_the_heartbeat_came) {
 
 TEST_F(GroupsTest, a_silent_member_is_out_after_its_session) {
   EngineNode& a = start("a");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   world_.run_for(4s);
-  ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none);
+  ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
   world_.run_for(5s);
   EXPECT_EQ(group(a)->counts.members, 1u) << "silent for 5 s of 6 s";
   world_.run_for(2s);
   EXPECT_EQ(group(a)->counts.members, 0u);
-  EXPECT_EQ(beat("a", a, "m1", 1), Refusal::unknown_member);
+  EXPECT_EQ(beat("a", a, "m1", 1), api::Refusal::unknown_member);
 }
 
 TEST_F(GroupsTest, a_member_that_was_told_its_id_and_does_not_come_is_forgotten) {
   EngineNode& a = start("a");
-  JoinRequest request = join_of("m1");
+  api::JoinRequest request = join_of("m1");
   request.require_known_member = true;
-  const JoinAnswer told = join("a", a, std::move(request));
+  const api::JoinAnswer told = join("a", a, std::move(request));
   EXPECT_TRUE(told.member_id_required);
   EXPECT_EQ(told.member, "m1");
   world_.run_for(8s);
-  EXPECT_EQ(join("a", a, join_of("unused", "m1")).refusal, Refusal::unknown_member);
+  EXPECT_EQ(join("a", a, join_of("unused", "m1")).refusal, api::Refusal::unknown_member);
 }
 
 TEST_F(GroupsTest, who_does_not_rejoin_in_time_is_left_behind) {
   EngineNode& a = start("a");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   auto& two = join_later("a", a, join_of("m2"));
   for (int i = 0; i < 9; ++i) {
     EXPECT_FALSE(two.has_value());
     world_.run_for(2s);
-    EXPECT_EQ(beat("a", a, "m1", 1), Refusal::rebalance_in_progress);
+    EXPECT_EQ(beat("a", a, "m1", 1), api::Refusal::rebalance_in_progress);
   }
   ASSERT_TRUE(world_.run_while([&] { return !two; }, 5s));
   EXPECT_EQ(two->generation, 2);
@@ -115,11 +115,11 @@ TEST_F(GroupsTest, who_does_not_rejoin_in_time_is_left_behind) {
 
 TEST_F(GroupsTest, a_parked_member_lives_as_long_as_it_waits) {
   EngineNode& a = start("a");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   auto& two = join_later("a", a, join_of("m2"));
   for (int i = 0; i < 5; ++i) {
     world_.run_for(3s);
-    EXPECT_EQ(beat("a", a, "m1", 1), Refusal::rebalance_in_progress);
+    EXPECT_EQ(beat("a", a, "m1", 1), api::Refusal::rebalance_in_progress);
   }
   EXPECT_FALSE(two.has_value()) << "15 s with a session of 6 s";
   EXPECT_EQ(group(a)->counts.members, 2u);
@@ -130,7 +130,7 @@ TEST_F(GroupsTest, a_parked_member_lives_as_long_as_it_waits) {
 
 TEST_F(GroupsTest, a_closed_connection_ends_its_parked_join) {
   EngineNode& a = start("a");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   bool cancelled = false;
   auto& two = join_later("a", a, join_of("m2"), &cancelled);
   cancelled = true;
@@ -145,9 +145,18 @@ TEST_F(GroupsTest, a_closed_connection_ends_its_parked_join) {
   EXPECT_EQ(group(a)->counts.members, 1u);
 }
 
+TEST_F(GroupsTest, a_join_that_was_given_up_before_its_fold_does_not_park) {
+  EngineNode& a = start("a");
+  join_and_sync("a", a, "m1");
+  bool cancelled = true;
+  auto& two = join_later("a", a, join_of("m2"), &cancelled);
+  ASSERT_TRUE(world_.run_while([&] { return !two; }, 1s));
+  EXPECT_FALSE(two->ok());
+}
+
 TEST_F(GroupsTest, a_leader_that_never_assigns_is_dropped) {
   EngineNode& a = start("a");
-  JoinRequest leader = join_of("m1");
+  api::JoinRequest leader = join_of("m1");
   leader.initial_delay_ms = 1'000;
   auto& one = join_later("a", a, leader);
   leader.new_member = "m2";
@@ -159,7 +168,7 @@ TEST_F(GroupsTest, a_leader_that_never_assigns_is_dropped) {
     beat("a", a, "m1", 1);
   }
   ASSERT_TRUE(follower.has_value());
-  EXPECT_EQ(follower->refusal, Refusal::rebalance_in_progress);
+  EXPECT_EQ(follower->refusal, api::Refusal::rebalance_in_progress);
   EXPECT_EQ(join("a", a, join_of("unused", "m2")).leader, "m2");
 }
 
@@ -180,17 +189,17 @@ TEST_F(GroupsTest, any_broker_serves_any_request_of_a_group) {
   EXPECT_TRUE(sync("b", b, sync_of("m1", 2, {"m1", "m2"})).ok());
   ASSERT_TRUE(world_.run_while([&] { return !follower; }, 5s));
   EXPECT_EQ(as_text(follower->assignment.view()), "for m2");
-  EXPECT_EQ(beat("b", b, "m2", 2), Refusal::none);
-  EXPECT_EQ(beat("a", a, "m2", 2), Refusal::none);
+  EXPECT_EQ(beat("b", b, "m2", 2), api::Refusal::none);
+  EXPECT_EQ(beat("a", a, "m2", 2), api::Refusal::none);
 }
 
 TEST_F(GroupsTest, a_member_that_is_heard_by_one_broker_is_not_expired_by_another) {
   EngineNode& a = start("a");
   EngineNode& b = start("b");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   for (int i = 0; i < 15; ++i) {
     world_.run_for(2s);
-    ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none);
+    ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
   }
   ASSERT_TRUE(get(node("b"), b->barrier(soon("b"))).has_value());
   EXPECT_EQ(group(b)->counts.members, 1u);
@@ -200,37 +209,37 @@ TEST_F(GroupsTest, a_member_that_is_heard_by_one_broker_is_not_expired_by_anothe
 TEST_F(GroupsTest, heartbeats_spread_over_brokers_keep_a_member_alive) {
   EngineNode& a = start("a");
   EngineNode& b = start("b");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   for (int i = 0; i < 20; ++i) {
     world_.run_for(2s);
-    ASSERT_EQ(i % 2 == 0 ? beat("a", a, "m1", 1) : beat("b", b, "m1", 1), Refusal::none) << i;
+    ASSERT_EQ(i % 2 == 0 ? beat("a", a, "m1", 1) : beat("b", b, "m1", 1), api::Refusal::none) << i;
   }
 }
 
 TEST_F(GroupsTest, a_broker_that_joins_gives_the_lone_one_time_to_vouch) {
   EngineNode& a = start("a");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   for (int i = 0; i < 10; ++i) {
     world_.run_for(3s);
-    ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none);
+    ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
   }
   start("b");
   for (int i = 0; i < 10; ++i) {
     world_.run_for(2s);
-    ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none) << i;
+    ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none) << i;
   }
 }
 
 TEST_F(GroupsTest, members_outlive_the_broker_that_heard_them) {
   EngineNode& a = start("a");
   EngineNode& b = start("b");
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   world_.run_for(2s);
   beat("a", a, "m1", 1);
   node("a").kill();
   for (int i = 0; i < 10; ++i) {
     world_.run_for(2s);
-    ASSERT_EQ(beat("b", b, "m1", 1), Refusal::none) << i;
+    ASSERT_EQ(beat("b", b, "m1", 1), api::Refusal::none) << i;
   }
   EXPECT_EQ(group(b)->values().generation, 1);
 }
@@ -239,8 +248,8 @@ TEST_F(GroupsTest, a_stale_broker_refuses_nobody) {
   EngineNode& a = start("a");
   EngineNode& b = start("b");
   world_.run_for(2s);
-  settle("a", a, "m1");
-  EXPECT_EQ(beat("b", b, "m1", 1), Refusal::none) << "b had not folded that yet";
+  join_and_sync("a", a, "m1");
+  EXPECT_EQ(beat("b", b, "m1", 1), api::Refusal::none) << "b had not folded that yet";
 }
 
 }  // namespace

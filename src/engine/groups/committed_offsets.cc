@@ -1,25 +1,26 @@
-// Groups, the part about committed offsets, and listing, describing and deleting groups.
+#include "engine/groups/committed_offsets.h"
+
 #include <algorithm>
 #include <map>
 
-#include "engine/groups/classic_groups.h"
+#include "engine/groups/group_proposals.h"
 #include "engine/limits.h"
+#include "engine/log/outcomes.h"
 #include "state/commands/commit_offsets.h"
-#include "state/commands/delete_groups.h"
 #include "state/commands/delete_offsets.h"
 #include "state/consumer_groups/consumer_group.h"
 #include "state/groups/hooks.h"
 #include "state/groups/offset_table.h"
-#include "state/tables.h"
 
 namespace weir::engine {
 
-using state::Refusal;
-
 namespace {
 
+/// How long a commit waits when the log has taken nothing for longer than it would wait anyway.
+constexpr Duration kCommitWaitInOutage = 500ms;
+
 /// Items in the order in which the fold answers them: by topic as they first appear.
-std::vector<std::size_t> by_topic(const std::vector<state::PartitionRef>& items) {
+std::vector<std::size_t> by_topic(const std::vector<api::PartitionRef>& items) {
   std::map<TopicId, std::size_t> first;
   for (std::size_t i = 0; i < items.size(); ++i) first.try_emplace(items[i].topic, i);
   std::vector<std::size_t> order(items.size());
@@ -28,59 +29,52 @@ std::vector<std::size_t> by_topic(const std::vector<state::PartitionRef>& items)
   return order;
 }
 
-/// Gives the outcomes of a command's items to the requests that they belong to.
-void spread(const Result<state::CommandOutcome>& outcome, const std::vector<std::size_t>& order,
-            std::vector<GroupOutcome>& outcomes) {
-  for (std::size_t i = 0; i < order.size(); ++i) {
-    GroupOutcome& out = outcomes[order[i]];
-    if (!outcome) {
-      out.failure = outcome.error();
-    } else if (outcome->refusal != Refusal::none || i >= outcome->items.size()) {
-      out.refusal = outcome->refusal == Refusal::none ? Refusal::malformed : outcome->refusal;
-    } else {
-      out.refusal = outcome->items[i].refusal;
-    }
-  }
+/// Returns the outcomes of a command whose items stood in `order`, in the order of the request.
+std::vector<api::Outcome> as_requested(const Result<state::CommandOutcome>& command,
+                                       const std::vector<std::size_t>& order) {
+  std::vector<api::Outcome> outcomes(order.size());
+  for (std::size_t i = 0; i < order.size(); ++i) outcomes[order[i]] = item_outcome(command, i);
+  return outcomes;
 }
 
-std::string state_name(const state::Group& group) {
-  if (group.consumer() != nullptr) {
-    switch (group.consumer()->state()) {
-      case state::ConsumerGroupState::empty: return "Empty";
-      case state::ConsumerGroupState::assigning: return "Assigning";
-      case state::ConsumerGroupState::reconciling: return "Reconciling";
-      case state::ConsumerGroupState::stable: return "Stable";
-    }
-  }
-  switch (group->phase) {
-    case state::GroupPhase::empty: return "Empty";
-    case state::GroupPhase::preparing: return "PreparingRebalance";
-    case state::GroupPhase::completing: return "CompletingRebalance";
-    case state::GroupPhase::stable: return "Stable";
-  }
-  return "Unknown";
-}
-
-GroupListing listing_of(const state::Group& group) {
-  return {group->id, group->kind, group->protocol_type, state_name(group)};
-}
-
-CommittedOffset committed(const state::PartitionRef& at, const state::GroupOffset& offset) {
-  return {at, offset->offset, offset->leader_epoch, offset->metadata, false};
+api::CommittedOffset committed(const api::PartitionRef& at, const state::GroupOffset& offset) {
+  return {.at = at,
+          .offset = offset->offset,
+          .leader_epoch = offset->leader_epoch,
+          .metadata = offset->metadata};
 }
 
 }  // namespace
 
-rt::Task<std::vector<GroupOutcome>> Groups::commit_offsets(MemberId from,
-                                                           std::vector<OffsetToCommit> offsets,
-                                                           MonoTime deadline) {
-  std::vector<GroupOutcome> outcomes(offsets.size());
-  std::vector<state::PartitionRef> items;
+CommittedOffsets::CommittedOffsets(GroupParts parts, const Options& options)
+    : parts_(parts),
+      commit_gap_max_(std::max(options.commit_gap, options.request_budget.commit_gap_max)) {}
+
+/// A connection's answers keep their order, so a member's heartbeats wait as long as its commit.
+MonoTime CommittedOffsets::commit_deadline(const api::MemberId& from, MonoTime deadline) {
+  const std::optional<Duration> session = parts_.liveness.session_timeout(from.group, from.member);
+  if (!session) return deadline;
+  const Duration paced = commit_gap_max_ * std::ssize(state().brokers());
+  const Duration patience = std::max(*session / 3, kTroubleShownAfter + paced);
+  const Duration stalled = parts_.proposer.pending() > 0 ? parts_.proposer.stalled_for() : 0s;
+  return std::min(deadline,
+                  parts_.loop.now() + (stalled < patience ? patience : kCommitWaitInOutage));
+}
+
+rt::Task<std::vector<api::Outcome>> CommittedOffsets::commit_offsets(
+    api::MemberId from, std::vector<api::OffsetToCommit> offsets, MonoTime deadline) {
+  std::vector<api::PartitionRef> items;
   items.reserve(offsets.size());
-  for (const OffsetToCommit& offset : offsets) items.push_back(offset.at);
+  for (const api::OffsetToCommit& offset : offsets) items.push_back(offset.at);
   const std::vector<std::size_t> order = by_topic(items);
-  // Whoever is no member may commit only where there is none.
-  if (from.generation < 0) co_await liveness_.settle({from.group});
+  // A client that is not a member may commit only to an empty group.
+  if (from.generation < 0) {
+    const rt::Turnstile::Ticket ticket(outsiders_);
+    co_await parts_.liveness.expire_silent({from.group});
+    co_await ticket.wait_for_turn();
+  }
+  parts_.liveness.heard(from.group, from.member);
+  deadline = commit_deadline(from, deadline);
   state::command::CommitOffsets command;
   command.group_id = std::move(from.group);
   command.member_id = std::move(from.member);
@@ -88,78 +82,66 @@ rt::Task<std::vector<GroupOutcome>> Groups::commit_offsets(MemberId from,
   command.generation = from.generation;
   command.commit_ms = parts_.loop.wall_now().value;
   for (std::size_t i : order) {
-    OffsetToCommit& offset = offsets[i];
+    api::OffsetToCommit& offset = offsets[i];
     if (command.topics.empty() || command.topics.back().topic_id != offset.at.topic)
       command.topics.push_back({offset.at.topic, {}});
     command.topics.back().partitions.push_back({offset.at.partition.value, offset.offset,
                                                 offset.leader_epoch, std::move(offset.metadata)});
   }
-  Proposal proposal = make_proposal(command);
-  // A member that was not answered commits through another broker, and goes on from there.
-  proposal.dies_with_incarnation = true;
-  spread(co_await propose(std::move(proposal), deadline), order, outcomes);
-  co_return outcomes;
+  co_return as_requested(co_await parts_.for_clients.propose(make_perishable(command), deadline),
+                         order);
 }
 
-FetchedOffsets Groups::read_offsets(const OffsetsQuery& query) const {
-  FetchedOffsets out;
-  const state::Tables& tables = state().tables();
-  const state::Slot slot = tables.groups.find_slot(query.group);
+api::FetchedOffsets CommittedOffsets::read_offsets(const api::OffsetsQuery& query) const {
+  api::FetchedOffsets out;
+  const state::Slot slot = state().groups().find_slot(query.group);
   if (slot == state::kNoSlot) {
-    if (query.member_epoch >= 0) out.refusal = Refusal::group_not_found;
-    if (!query.partitions || !out.ok()) return out;
-    for (const state::PartitionRef& at : *query.partitions)
-      out.offsets.push_back({at, -1, -1, "", false});
+    if (!query.partitions) return out;
+    for (const api::PartitionRef& at : *query.partitions) out.offsets.push_back({.at = at});
     return out;
   }
-  const state::Group& group = tables.groups.group(slot);
+  const state::Group& group = state().groups().group(slot);
   if (group.consumer() != nullptr && query.member)
     out.refusal = state::check_consumer_fetch(group, *query.member, query.member_epoch);
   if (!out.ok()) return out;
   if (!query.partitions) {
-    tables.offsets.visit(group, [&](const state::GroupOffset& offset) {
+    state().offsets().visit(group, [&](const state::GroupOffset& offset) {
       out.offsets.push_back(committed(offset.at(), offset));
     });
-    std::ranges::sort(out.offsets, {}, &CommittedOffset::at);
+    std::ranges::sort(out.offsets, {}, &api::CommittedOffset::at);
     return out;
   }
-  for (const state::PartitionRef& at : *query.partitions) {
-    const state::Slot partition = tables.topics.partition_slot(at);
-    const state::GroupOffset* offset =
-        partition == state::kNoSlot ? nullptr : tables.offsets.find(slot, partition);
-    out.offsets.push_back(offset == nullptr ? CommittedOffset{at, -1, -1, "", false}
+  for (const api::PartitionRef& at : *query.partitions) {
+    const state::GroupOffset* offset = state().committed_offset(slot, at);
+    out.offsets.push_back(offset == nullptr ? api::CommittedOffset{.at = at}
                                             : committed(at, *offset));
   }
   return out;
 }
 
-std::size_t Groups::offsets_bytes(const OffsetsQuery& query) const {
-  // The texts twice: while they are encoded they are in memory in both forms.
-  constexpr std::size_t kEach = 2 * sizeof(CommittedOffset) + 64;
+std::size_t CommittedOffsets::offsets_bytes(const api::OffsetsQuery& query) const {
+  // Metadata counts twice, because it is in memory in both forms while it is encoded.
+  constexpr std::size_t kEach = 2 * sizeof(api::CommittedOffset) + 64;
   std::size_t bytes = query.partitions ? query.partitions->size() * kEach : 0;
-  const state::Tables& tables = state().tables();
-  const state::Slot slot = tables.groups.find_slot(query.group);
+  const state::Slot slot = state().groups().find_slot(query.group);
   if (slot == state::kNoSlot) return bytes;
   if (!query.partitions) {
-    tables.offsets.visit(tables.groups.group(slot), [&](const state::GroupOffset& offset) {
+    state().offsets().visit(state().groups().group(slot), [&](const state::GroupOffset& offset) {
       bytes += kEach + 2 * offset->metadata.size();
     });
     return bytes;
   }
-  for (const state::PartitionRef& at : *query.partitions) {
-    const state::Slot partition = tables.topics.partition_slot(at);
-    if (partition == state::kNoSlot) continue;
-    if (const state::GroupOffset* offset = tables.offsets.find(slot, partition))
+  for (const api::PartitionRef& at : *query.partitions) {
+    if (const state::GroupOffset* offset = state().committed_offset(slot, at))
       bytes += 2 * (*offset)->metadata.size();
   }
   return bytes;
 }
 
-rt::Task<std::vector<GroupOutcome>> Groups::delete_offsets(
-    std::string group, std::vector<state::PartitionRef> partitions, MonoTime deadline) {
-  std::vector<GroupOutcome> outcomes(partitions.size());
+rt::Task<std::vector<api::Outcome>> CommittedOffsets::delete_offsets(
+    std::string group, std::vector<api::PartitionRef> partitions, MonoTime deadline) {
   const std::vector<std::size_t> order = by_topic(partitions);
-  co_await liveness_.settle({group});
+  co_await parts_.liveness.expire_silent({group});
   state::command::DeleteOffsets command;
   command.group_id = std::move(group);
   for (std::size_t i : order) {
@@ -167,74 +149,8 @@ rt::Task<std::vector<GroupOutcome>> Groups::delete_offsets(
       command.topics.push_back({partitions[i].topic, {}});
     command.topics.back().partitions.push_back(partitions[i].partition.value);
   }
-  spread(co_await propose(make_proposal(command), deadline), order, outcomes);
-  co_return outcomes;
-}
-
-rt::Task<std::vector<GroupOutcome>> Groups::delete_groups(std::vector<std::string> groups,
-                                                          MonoTime deadline) {
-  std::vector<GroupOutcome> outcomes(groups.size());
-  std::vector<std::size_t> order(groups.size());
-  for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
-  co_await liveness_.settle(groups);
-  state::command::DeleteGroups command;
-  command.group_ids = std::move(groups);
-  spread(co_await propose(make_proposal(command), deadline), order, outcomes);
-  co_return outcomes;
-}
-
-DescribedGroup Groups::describe(const std::string& id) const {
-  DescribedGroup out;
-  out.listing.group = id;
-  const state::GroupTable& table = state().groups();
-  const state::Group* group = table.find(id);
-  if (group == nullptr || group->consumer() != nullptr) {
-    out.refusal = Refusal::group_not_found;
-    return out;
-  }
-  out.listing = listing_of(*group);
-  // As Kafka: what members say and have is shown of a group that has settled.
-  const bool stable = (*group)->phase == state::GroupPhase::stable;
-  if (stable) out.protocol_name = (*group)->protocol_name;
-  for (state::Slot slot : group->members) {
-    const state::GroupMember& member = table.member(slot);
-    if (member.pending()) continue;
-    DescribedMember& shown = out.members.emplace_back();
-    shown.id = member->id;
-    shown.instance = member->instance;
-    shown.client_id = member->client_id;
-    shown.client_host = member->client_host;
-    if (!stable) continue;
-    shown.assignment = member->assignment;
-    for (const state::OfferedProtocol& protocol : member->protocols)
-      if (protocol.name == (*group)->protocol_name) shown.metadata = protocol.metadata;
-  }
-  std::ranges::sort(out.members, {}, &DescribedMember::id);
-  return out;
-}
-
-rt::Task<std::vector<DescribedGroup>> Groups::describe_groups(std::vector<std::string> groups,
-                                                              MonoTime deadline) {
-  std::vector<DescribedGroup> out(groups.size());
-  auto proved = co_await parts_.follower.barrier(deadline);
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    out[i].listing.group = groups[i];
-    if (proved)
-      out[i] = describe(groups[i]);
-    else
-      out[i].failure = proved.error();
-  }
-  co_return out;
-}
-
-rt::Task<Result<std::vector<GroupListing>>> Groups::list_groups(MonoTime deadline) {
-  WEIR_CO_TRY(co_await parts_.follower.barrier(deadline));
-  std::vector<GroupListing> out;
-  state().groups().visit("", [&](const state::Group& group) {
-    out.push_back(listing_of(group));
-    return true;
-  });
-  co_return out;
+  co_return as_requested(co_await parts_.for_clients.propose(make_perishable(command), deadline),
+                         order);
 }
 
 }  // namespace weir::engine

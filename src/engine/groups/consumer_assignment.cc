@@ -18,17 +18,16 @@ namespace {
 using Command = state::command::AssignConsumerGroup;
 using state::ConsumerGroup;
 using state::ConsumerMember;
-using state::TopicInfo;
 
-ConsumerGroup::Regexes resolve(const state::Catalog& catalog, const ConsumerGroup& group) {
+ConsumerGroup::Regexes resolve(const api::Catalog& catalog, const ConsumerGroup& group) {
   ConsumerGroup::Regexes resolved;
   for (const auto& [id, member] : group.members()) {
     if (member.regex.empty() || resolved.contains(member.regex)) continue;
     std::vector<std::string>& topics = resolved[member.regex];
     TopicRegex regex(member.regex);
-    catalog.visit_topics("", [&](const TopicInfo& topic) {
+    catalog.visit_topics("", [&](const api::TopicInfo& topic) {
       if (regex.matches(topic.name)) topics.push_back(topic.name);
-      return topics.size() < state::kTopicsPerConsumerMax;
+      return topics.size() < api::kTopicsPerConsumerMax;
     });
   }
   return resolved;
@@ -43,29 +42,30 @@ void visit_names(const ConsumerMember& member, const ConsumerGroup::Regexes& reg
   for (const std::string& name : at->second) visit(name);
 }
 
-std::map<TopicId, const TopicInfo*> read_topics(const state::Catalog& catalog,
-                                                const ConsumerGroup& group,
-                                                const ConsumerGroup::Regexes& regexes) {
-  std::map<TopicId, const TopicInfo*> topics;
+std::map<TopicId, const api::TopicInfo*> read_topics(const api::Catalog& catalog,
+                                                     const ConsumerGroup& group,
+                                                     const ConsumerGroup::Regexes& regexes) {
+  std::map<TopicId, const api::TopicInfo*> topics;
   std::set<std::string_view> seen;
   for (const auto& [id, member] : group.members())
     visit_names(member, regexes, [&](const std::string& name) {
       if (!seen.insert(name).second) return;
-      if (const TopicInfo* topic = catalog.topic(std::string_view(name))) topics[topic->id] = topic;
+      if (const api::TopicInfo* topic = catalog.topic(std::string_view(name)))
+        topics[topic->id] = topic;
     });
   return topics;
 }
 
-std::uint64_t metadata_hash(const std::map<TopicId, const TopicInfo*>& topics) {
+std::uint64_t metadata_hash(const std::map<TopicId, const api::TopicInfo*>& topics) {
   std::uint64_t sum = 0;
   for (const auto& [id, topic] : topics)
     sum += hash64(id.view(), static_cast<std::uint64_t>(topic->partitions));
   return sum;
 }
 
-AssignorInput input_of(const state::Catalog& catalog, const ConsumerGroup& group,
+AssignorInput input_of(const api::Catalog& catalog, const ConsumerGroup& group,
                        const ConsumerGroup::Regexes& regexes,
-                       const std::map<TopicId, const TopicInfo*>& topics) {
+                       const std::map<TopicId, const api::TopicInfo*>& topics) {
   AssignorInput input;
   for (const auto& [id, topic] : topics) input.topics.push_back({id, topic->partitions});
   for (const auto& [id, member] : group.members()) {
@@ -74,7 +74,7 @@ AssignorInput input_of(const state::Catalog& catalog, const ConsumerGroup& group
     out.instance = member.instance;
     out.current = member.target;
     visit_names(member, regexes, [&](const std::string& name) {
-      const TopicInfo* topic = catalog.topic(std::string_view(name));
+      const api::TopicInfo* topic = catalog.topic(std::string_view(name));
       if (topic == nullptr) return;
       auto at = std::ranges::lower_bound(input.topics, topic->id, {}, &AssignableTopic::id);
       out.topics.push_back(static_cast<std::size_t>(at - input.topics.begin()));
@@ -86,10 +86,10 @@ AssignorInput input_of(const state::Catalog& catalog, const ConsumerGroup& group
   return input;
 }
 
-void add_target(Command& command, const std::string& member, const state::PartitionList& list) {
+void add_target(Command& command, const std::string& member, const api::PartitionList& list) {
   Command::MemberTarget& target = command.targets.emplace_back();
   target.member_id = member;
-  for (const state::PartitionRef& at : list) {
+  for (const api::PartitionRef& at : list) {
     if (target.topics.empty() || target.topics.back().topic_id != at.topic)
       target.topics.push_back({.topic_id = at.topic, .partitions = {}});
     target.topics.back().partitions.push_back(at.partition.value);
@@ -106,12 +106,12 @@ std::string preferred_assignor(const ConsumerGroup& group, const std::string& ot
   return most == votes.end() ? otherwise : std::string(most->first);
 }
 
-std::optional<Command> plan_assignment(const state::Catalog& catalog, const state::Group& holder,
+std::optional<Command> plan_assignment(const api::Catalog& catalog, const state::Group& holder,
                                        const std::string& default_assignor) {
   const ConsumerGroup& group = *holder.consumer();
   if (group.members().empty()) return std::nullopt;
   ConsumerGroup::Regexes regexes = resolve(catalog, group);
-  std::map<TopicId, const TopicInfo*> topics = read_topics(catalog, group, regexes);
+  std::map<TopicId, const api::TopicInfo*> topics = read_topics(catalog, group, regexes);
   std::uint64_t hash = metadata_hash(topics);
   bool due = group.epoch() > group.target_epoch();
   bool resolved_anew = regexes != group.regexes();

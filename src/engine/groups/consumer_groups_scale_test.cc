@@ -20,10 +20,10 @@ class ConsumerGroupsScale : public testing::ConsumerGroupsFixture {
     std::size_t open = members.size();
     const auto live = [](ConsumerGroupsScale* self, EngineNode& e, Member* member,
                          std::size_t* left) -> rt::Task<void> {
-      ConsumerHeartbeat request = self->heartbeat_of(*member);
+      api::ConsumerHeartbeat request = self->heartbeat_of(*member);
       request.settings.session_timeout_ms = 60'000;
       request.rebalance_timeout_ms = request.rebalance_timeout_ms < 0 ? -1 : 60'000;
-      ConsumerHeartbeatAnswer answer =
+      api::ConsumerHeartbeatAnswer answer =
           co_await e->consumer_groups().heartbeat(std::move(request), self->soon("a"));
       EXPECT_TRUE(answer.ok()) << to_string(answer.refusal);
       member->epoch = answer.epoch;
@@ -42,10 +42,10 @@ class ConsumerGroupsScale : public testing::ConsumerGroupsFixture {
     }
     FAIL() << "the group does not settle";
   }
-  static std::map<PartitionRef, std::string> owners(const std::vector<Member>& members) {
-    std::map<PartitionRef, std::string> out;
+  static std::map<api::PartitionRef, std::string> owners(const std::vector<Member>& members) {
+    std::map<api::PartitionRef, std::string> out;
     for (const Member& member : members)
-      for (const PartitionRef& at : member.owned) out[at] = member.id;
+      for (const api::PartitionRef& at : member.owned) out[at] = member.id;
     return out;
   }
 };
@@ -81,17 +81,17 @@ TEST_F(ConsumerGroupsScale, what_a_member_gave_up_is_not_lost_at_a_broker_that_i
   EngineNode& b = start("b");
   create_topic("a", a, "t", 4);
   Member one{.id = "one"};
-  ASSERT_EQ(beat("a", a, one), Refusal::none);
-  ASSERT_EQ(beat("b", b, one), Refusal::none);
+  ASSERT_EQ(beat("a", a, one), api::Refusal::none);
+  ASSERT_EQ(beat("b", b, one), api::Refusal::none);
   Member two{.id = "two"};
-  ASSERT_EQ(beat("a", a, two), Refusal::none);
-  ASSERT_EQ(beat("a", a, one), Refusal::none);
+  ASSERT_EQ(beat("a", a, two), api::Refusal::none);
+  ASSERT_EQ(beat("a", a, one), api::Refusal::none);
   ASSERT_EQ(one.owned.size(), 2u) << "told to give two up";
   // b has not read yet that it has to give anything up.
   ASSERT_EQ(b->follower().state().groups().find("g")->consumer()->find("one")->assigned.size(), 4u);
-  ASSERT_EQ(beat("b", b, one), Refusal::none);
+  ASSERT_EQ(beat("b", b, one), api::Refusal::none);
   ASSERT_TRUE(get(node("a"), a->barrier(soon("a"))).has_value());
-  ASSERT_EQ(beat("a", a, two), Refusal::none);
+  ASSERT_EQ(beat("a", a, two), api::Refusal::none);
   EXPECT_EQ(two.owned.size(), 2u) << "it was told";
 }
 

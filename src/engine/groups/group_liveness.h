@@ -8,12 +8,20 @@
 // writes no vouchers: nobody else would read them. When another one joins it writes them at once,
 // and the other begins to measure with its own start.
 //
+// An outage of the store does not count as silence (group_clock.h), with one exception: a member
+// that talked to this broker, stopped during the outage, and now holds up a rebalance. Its client
+// has most likely come back under another id. Its session counts from its last request, however
+// late the commands that were written for it have landed.
+//
 // Costs: a heartbeat is a look-up. A group is looked at when something may be due in it.
+//
+// Tests: classic_groups_test.cc, groups_faults_test.cc, groups_outage_test.cc.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -29,9 +37,6 @@
 
 namespace weir::engine {
 
-/// Session time-out of the members of a consumer group; it is a config, not part of the state.
-using ConsumerSessionTimeout = std::function<Duration(const state::Group& group)>;
-
 class GroupLiveness {
  public:
   struct Parts {
@@ -45,32 +50,33 @@ class GroupLiveness {
   };
   explicit GroupLiveness(Parts parts);
 
-  void set_consumer_timeout(ConsumerSessionTimeout timeout) {
-    consumer_timeout_ = std::move(timeout);
-  }
-
   /// A request of this member has arrived.
   void heard(std::string_view group, std::string_view member);
-  /// While a request of this member is parked here, it is alive. In pairs.
+  /// A member is alive while a request of it is parked here. Each `park` needs one `unpark`.
   void park(const std::string& group, const std::string& member);
   void unpark(const std::string& group, const std::string& member);
+  /// Returns the member's session time-out, or nothing if it is not a member.
+  std::optional<Duration> session_timeout(std::string_view group, std::string_view member);
 
+  /// Notes who wrote the entry. It must be called before `on_changed` for the same entry.
+  void on_folded(const state::EntryView& entry);
   void on_changed(const state::ChangedGroups& changed);
   /// Vouches, and proposes expiries, as far as they are due.
-  rt::Task<void> act();
+  rt::Task<void> vouch_and_expire();
   /// Proposes the expiry of whoever is silent in these groups, so that what is proposed next meets
   /// them as of now and not as of the last look at the time.
-  rt::Task<void> settle(std::vector<std::string> groups);
-  /// By the loop's clock.
+  rt::Task<void> expire_silent(std::vector<std::string> groups);
+  /// Returns when the next voucher or expiry may be due, by the loop's clock.
   MonoTime next_due() const;
-  std::size_t watched() const { return watched_; }
 
  private:
   struct Watch {
     Position sign;
-    /// By the group clock. `heard`: here, since then.
+    /// When the sign was folded, and when the member was last heard here, by the group clock.
     MonoTime sign_seen;
     MonoTime heard;
+    /// Its last request here, by the loop's clock; nothing once another broker has spoken for it.
+    std::optional<MonoTime> asked;
     Duration timeout{};
     MonoTime quiet_until;
     Position vouched;
@@ -88,8 +94,8 @@ class GroupLiveness {
   };
   using Groups = std::map<std::string, Watched, std::less<>>;
 
-  void look_at_group(const std::string& group);
-  void look_at_all();
+  void refresh_group(const std::string& group);
+  void refresh_all();
   void watch(Watched& group, const std::string& id, Position sign, Duration timeout,
              std::set<std::string_view>& seen);
   Watch* find(std::string_view group, std::string_view member);
@@ -98,7 +104,12 @@ class GroupLiveness {
   MonoTime last_life(const Watch& watch) const;
   /// Its voucher for the present sign is on its way.
   bool is_vouched(const Watch& watch) const;
-  bool is_silent(const Watch& watch, bool preferred) const;
+  void note_sign(Watch& watch, Position sign) const;
+  bool outage_is_recent() const;
+  bool unheard_since_outage(const Watch& watch) const;
+  bool is_silent(const std::string& group, const std::string& member, const Watch& watch,
+                 bool preferred) const;
+  rt::Task<bool> prove_silence();
   /// Looks at one group whose time has come; says when to look again.
   MonoTime visit(const std::string& id, Watched& group, std::vector<Suspect>& vouched,
                  std::vector<Suspect>& silent);
@@ -107,13 +118,14 @@ class GroupLiveness {
   void expire(const std::vector<Suspect>& members);
 
   Parts parts_;
-  ConsumerSessionTimeout consumer_timeout_;
   Groups groups_;
   std::set<std::pair<MonoTime, std::string_view>> due_;
-  std::size_t watched_ = 0;
-  /// Since when there have been others.
+  /// Silence counts only since this broker last gained or lost its peers.
   bool alone_ = true;
   MonoTime peers_since_;
+  Incarnation incarnation_;
+  bool folding_own_entry_ = false;
+  bool in_outage_ = false;
   Counter& vouchers_;
   Counter& expired_;
 };

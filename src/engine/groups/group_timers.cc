@@ -49,7 +49,7 @@ GroupTimers::Phases::iterator GroupTimers::erase(Phases::iterator at) {
   return phases_.erase(at);
 }
 
-void GroupTimers::look_at_group(const std::string& id) {
+void GroupTimers::refresh_group(const std::string& id) {
   const state::Group* group = parts_.follower.state().groups().find(id);
   const bool idle =
       group == nullptr || group->consumer() != nullptr || (*group)->phase == GroupPhase::empty;
@@ -74,13 +74,13 @@ void GroupTimers::look_at_group(const std::string& id) {
 
 void GroupTimers::on_changed(const state::ChangedGroups& changed) {
   if (!changed.all) {
-    for (const std::string& id : changed.groups) look_at_group(id);
+    for (const std::string& id : changed.groups) refresh_group(id);
     return;
   }
   due_.clear();
   phases_.clear();
   parts_.follower.state().groups().visit("", [&](const state::Group& group) {
-    look_at_group(group->id);
+    refresh_group(group->id);
     return true;
   });
 }
@@ -94,7 +94,7 @@ Duration GroupTimers::more_time(const state::Group& group, Phase& phase) const {
   return more;
 }
 
-bool GroupTimers::is_settled(const state::Group& group, const Phase& phase) const {
+bool GroupTimers::all_have_synced(const state::Group& group, const Phase& phase) const {
   const state::GroupTable& table = parts_.follower.state().groups();
   return phase.phase == GroupPhase::stable &&
          std::ranges::all_of(group.members, [&](state::Slot slot) {
@@ -105,7 +105,7 @@ bool GroupTimers::is_settled(const state::Group& group, const Phase& phase) cons
 
 void GroupTimers::visit(Phases::iterator at, std::vector<std::pair<std::string, Phase>>& over) {
   const state::Group* group = parts_.follower.state().groups().find(at->first);
-  if (group == nullptr || is_settled(*group, at->second)) {
+  if (group == nullptr || all_have_synced(*group, at->second)) {
     erase(at);
     return;
   }
@@ -115,7 +115,7 @@ void GroupTimers::visit(Phases::iterator at, std::vector<std::pair<std::string, 
   over.emplace_back(at->first, at->second);
 }
 
-rt::Task<void> GroupTimers::act() {
+rt::Task<void> GroupTimers::end_due_phases() {
   std::vector<std::pair<std::string, Phase>> over;
   // Each visit takes the phase away or makes it due later.
   while (!due_.empty() && due_.begin()->first <= parts_.clock.now())

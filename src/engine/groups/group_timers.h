@@ -7,6 +7,8 @@
 //
 // Costs: phases are ordered by when they are due, so a look at the time costs as much as is due,
 // whatever the number of groups.
+//
+// Tests: classic_groups_test.cc, groups_pace_test.cc.
 #pragma once
 
 #include <map>
@@ -33,10 +35,9 @@ class GroupTimers {
   explicit GroupTimers(Parts parts) : parts_(parts) {}
 
   void on_changed(const state::ChangedGroups& changed);
-  rt::Task<void> act();
-  /// By the loop's clock.
+  rt::Task<void> end_due_phases();
+  /// Returns when the next phase runs out, by the loop's clock.
   MonoTime next_due() const;
-  std::size_t running() const { return phases_.size(); }
 
  private:
   /// One phase of one group, from when we folded its beginning.
@@ -45,26 +46,26 @@ class GroupTimers {
     state::GroupPhase phase = state::GroupPhase::empty;
     Position since;
     MonoTime due;
-    /// Of the first rebalance: members when the present delay began, and what may still be added.
+    /// A first rebalance is extended, by at most `remaining`, while it has more members than this.
     std::uint32_t members = 0;
     Duration remaining{};
   };
   using Phases = std::map<std::string, Phase, std::less<>>;
-  void look_at_group(const std::string& id);
+  void refresh_group(const std::string& id);
   void begin(const state::Group& group, Phase& phase) const;
   void schedule(Phases::iterator at, MonoTime due);
   Phases::iterator erase(Phases::iterator at);
-  /// One phase whose time has come; `over` gets it if it is to be ended.
+  /// Handles a phase whose time has come, and adds it to `over` if it must be ended.
   void visit(Phases::iterator at, std::vector<std::pair<std::string, Phase>>& over);
-  bool is_settled(const state::Group& group, const Phase& phase) const;
-  /// What the group is still given, if it is not over.
+  bool all_have_synced(const state::Group& group, const Phase& phase) const;
+  /// Returns by how much the phase is extended; zero if it is over.
   Duration more_time(const state::Group& group, Phase& phase) const;
   Duration longest_rebalance(const state::Group& group) const;
   void propose(const std::string& id, const Phase& phase);
 
   Parts parts_;
   Phases phases_;
-  /// Each phase once, by when it is due; names are those of `phases_`.
+  /// Orders the phases by when they are due. The names point into `phases_`.
   std::set<std::pair<MonoTime, std::string_view>> due_;
 };
 

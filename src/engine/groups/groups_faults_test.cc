@@ -51,20 +51,20 @@ class GroupFaultsTest : public testing::GroupsFixture {
 TEST_F(GroupFaultsTest, an_outage_of_the_store_expires_nobody) {
   EngineNode& a = start_on("a", outage_);
   EngineNode& b = start_on("b", outage_);
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   for (int i = 0; i < 4; ++i) {
     world_.run_for(2s);
-    ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none);
+    ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
   }
   outage_.down = true;
   for (int i = 0; i < 15; ++i) {
     world_.run_for(2s);
-    EXPECT_EQ(beat("a", a, "m1", 1), Refusal::none) << "a heartbeat needs no store";
+    EXPECT_EQ(beat("a", a, "m1", 1), api::Refusal::none) << "a heartbeat needs no store";
   }
   outage_.down = false;
   for (int i = 0; i < 10; ++i) {
     world_.run_for(2s);
-    ASSERT_EQ(beat("a", a, "m1", 1), Refusal::none) << i;
+    ASSERT_EQ(beat("a", a, "m1", 1), api::Refusal::none) << i;
   }
   ASSERT_TRUE(get(node("b"), b->barrier(soon("b"))).has_value());
   EXPECT_EQ(group(b)->values().generation, 1);
@@ -72,12 +72,12 @@ TEST_F(GroupFaultsTest, an_outage_of_the_store_expires_nobody) {
 
 TEST_F(GroupFaultsTest, what_cannot_be_proved_is_not_refused) {
   EngineNode& a = start_on("a", outage_);
-  settle("a", a, "m1");
+  join_and_sync("a", a, "m1");
   outage_.down = true;
-  const GroupOutcome outcome =
+  const api::Outcome outcome =
       get(node("a"),
           a->groups().heartbeat({"g", "stranger", std::nullopt, 1}, node("a").loop().now() + 2s));
-  EXPECT_EQ(outcome.refusal, Refusal::none);
+  EXPECT_EQ(outcome.refusal, api::Refusal::none);
   EXPECT_TRUE(outcome.failure.has_value());
   outage_.down = false;
 }
@@ -95,20 +95,20 @@ TEST_F(GroupFaultsTest, a_join_during_an_outage_fails_within_its_patience) {
 TEST_F(GroupFaultsTest, a_commit_does_not_outlive_the_registration_of_its_broker) {
   EngineNode& a = start_on("a", outage_);
   EngineNode& b = start_on("b", log_);
-  PartitionRef at{create_topic("b", b, "t"), PartitionIndex(0)};
-  settle("a", a, "m1");
+  api::PartitionRef at{create_topic("b", b, "t"), PartitionIndex(0)};
+  join_and_sync("a", a, "m1");
   ASSERT_TRUE(commit("a", a, {"", "m1", std::nullopt, 1}, at, 10).ok());
   outage_.down = true;
-  std::optional<GroupOutcome> late;
-  node("a").spawn([](EngineNode& e, PartitionRef p, MonoTime until,
-                     std::optional<GroupOutcome>* out) -> rt::Task<void> {
-    MemberId from{"g", "m1", std::nullopt, 1};
-    *out = (co_await e->groups().commit_offsets(from, {{p, 11, -1, ""}}, until)).front();
+  std::optional<api::Outcome> late;
+  node("a").spawn([](EngineNode& e, api::PartitionRef p, MonoTime until,
+                     std::optional<api::Outcome>* out) -> rt::Task<void> {
+    api::MemberId from{"g", "m1", std::nullopt, 1};
+    *out = (co_await e->offsets().commit_offsets(from, {{p, 11, -1, ""}}, until)).front();
   }(a, at, node("a").loop().now() + 60s, &late));
   // Its client goes on at the other broker, which notices that the first one is gone.
   for (int i = 0; i < 20; ++i) {
     world_.run_for(2s);
-    ASSERT_EQ(beat("b", b, "m1", 1), Refusal::none);
+    ASSERT_EQ(beat("b", b, "m1", 1), api::Refusal::none);
   }
   ASSERT_EQ(b->follower().state().brokers().size(), 1u);
   ASSERT_TRUE(commit("b", b, {"", "m1", std::nullopt, 1}, at, 12).ok());
@@ -124,16 +124,17 @@ TEST_F(GroupFaultsTest, a_thousand_members_form_a_group_at_once) {
   constexpr int kMembers = 1'000;
   EngineNode& a = start("a");
   const MonoTime begun = world_.now();
-  std::vector<std::optional<JoinAnswer>> joined(kMembers);
-  std::vector<std::optional<SyncAnswer>> synced(kMembers);
-  const auto live = [](EngineNode& e, rt::Loop& loop, int number, std::optional<JoinAnswer>* join,
-                       std::optional<SyncAnswer>* sync) -> rt::Task<void> {
-    JoinRequest request = join_of("m" + std::to_string(number));
+  std::vector<std::optional<api::JoinAnswer>> joined(kMembers);
+  std::vector<std::optional<api::SyncAnswer>> synced(kMembers);
+  const auto live = [](EngineNode& e, rt::Loop& loop, int number,
+                       std::optional<api::JoinAnswer>* join,
+                       std::optional<api::SyncAnswer>* sync) -> rt::Task<void> {
+    api::JoinRequest request = join_of("m" + std::to_string(number));
     request.initial_delay_ms = 3'000;
     *join = co_await e->groups().join(std::move(request), loop.now() + 60s, nullptr);
-    SyncRequest assign;
+    api::SyncRequest assign;
     assign.from = {"g", (*join)->member, std::nullopt, (*join)->generation};
-    for (const JoinedMember& member : (*join)->members)
+    for (const api::JoinedMember& member : (*join)->members)
       assign.assignments.emplace_back(member.id, SharedBytes::copy_of(as_bytes(member.id)));
     *sync = co_await e->groups().sync(std::move(assign), loop.now() + 60s, nullptr);
   };

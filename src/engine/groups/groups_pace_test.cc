@@ -55,15 +55,16 @@ class SlowStore : public Fixture {
 class ClassicPace : public SlowStore<testing::GroupsFixture> {
  protected:
   /// Joins and syncs once; the leader gives everybody its name.
-  static rt::Task<void> rebalance(EngineNode& e, rt::Loop& loop, JoinRequest request, int* open) {
-    const JoinAnswer joined =
+  static rt::Task<void> rebalance(EngineNode& e, rt::Loop& loop, api::JoinRequest request,
+                                  int* open) {
+    const api::JoinAnswer joined =
         co_await e->groups().join(std::move(request), loop.now() + 60s, nullptr);
     EXPECT_TRUE(joined.ok());
-    SyncRequest assign;
+    api::SyncRequest assign;
     assign.from = {"g", joined.member, std::nullopt, joined.generation};
-    for (const JoinedMember& member : joined.members)
+    for (const api::JoinedMember& member : joined.members)
       assign.assignments.emplace_back(member.id, SharedBytes::copy_of(as_bytes(member.id)));
-    const SyncAnswer synced =
+    const api::SyncAnswer synced =
         co_await e->groups().sync(std::move(assign), loop.now() + 60s, nullptr);
     EXPECT_EQ(as_text(synced.assignment.view()), joined.member);
     --*open;
@@ -73,7 +74,7 @@ class ClassicPace : public SlowStore<testing::GroupsFixture> {
     const MonoTime begun = world_.now();
     for (int i = first; i < first + count; ++i) {
       const std::string member = "m" + std::to_string(i);
-      JoinRequest request = join_of(member, known ? member : "");
+      api::JoinRequest request = join_of(member, known ? member : "");
       request.initial_delay_ms = 500;
       node("a").spawn(rebalance(a, node("a").loop(), std::move(request), &open));
     }
@@ -107,9 +108,9 @@ TEST_F(ConsumerPace, a_join_among_ten_settles_in_less_than_two_seconds_on_a_slow
   all.push_back(&late);
   const MonoTime begun = world_.now();
   int rounds = 0;
-  ASSERT_EQ(beat("a", a, late), Refusal::none);
+  ASSERT_EQ(beat("a", a, late), api::Refusal::none);
   while (state(a) != state::ConsumerGroupState::stable && ++rounds < 10)
-    for (Member* member : all) ASSERT_EQ(beat("a", a, *member), Refusal::none);
+    for (Member* member : all) ASSERT_EQ(beat("a", a, *member), api::Refusal::none);
   const Duration took = world_.now() - begun;
   EXPECT_EQ(late.owned.size(), 1u);
   EXPECT_LE(rounds, 3);
@@ -124,12 +125,12 @@ TEST_F(ManyGroups, ten_thousand_form_each_in_its_own_time) {
   constexpr int kGroups = 10'000;
   EngineNode& a = start("a");
   const auto live = [](EngineNode& e, rt::Loop& loop, int number, int* open) -> rt::Task<void> {
-    JoinRequest request = join_of("m");
+    api::JoinRequest request = join_of("m");
     request.group = "g" + std::to_string(number);
     request.initial_delay_ms = 1'000;
     co_await rt::sleep_for(loop, number * 200us);
     const MonoTime begun = loop.now();
-    const JoinAnswer joined =
+    const api::JoinAnswer joined =
         co_await e->groups().join(std::move(request), loop.now() + 60s, nullptr);
     EXPECT_TRUE(joined.ok());
     EXPECT_GE(loop.now() - begun, 1s);

@@ -2,7 +2,6 @@
 
 #include <re2/re2.h>
 
-#include "api/consumer_groups.h"
 #include "engine/limits.h"
 
 namespace weir::engine {
@@ -39,7 +38,5 @@ TopicRegex::~TopicRegex() = default;
 bool TopicRegex::matches(std::string_view topic) const {
   return compiled_ && RE2::FullMatch(re2::StringPiece(topic.data(), topic.size()), compiled_->re);
 }
-
-std::string regex_problem(const std::string& regex) { return TopicRegex(regex).problem(); }
 
 }  // namespace weir::engine

@@ -15,7 +15,7 @@ class TopicRegex {
   explicit TopicRegex(const std::string& regex);
   ~TopicRegex();
 
-  /// Why it is none, as a sentence; empty if it is one. Then nothing matches.
+  /// Says why the expression is invalid, or is empty. An invalid expression matches nothing.
   const std::string& problem() const { return problem_; }
   bool matches(std::string_view topic) const;
 

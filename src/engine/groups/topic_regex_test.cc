@@ -2,12 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include "api/consumer_groups.h"
-
 namespace weir::engine {
 namespace {
 
-TEST(TopicRegex, MatchesWholeNamesOnly) {
+TEST(TopicRegex, matches_whole_names_only) {
   TopicRegex regex("foo.*");
   EXPECT_TRUE(regex.matches("foo"));
   EXPECT_TRUE(regex.matches("foo-1"));
@@ -15,17 +13,17 @@ TEST(TopicRegex, MatchesWholeNamesOnly) {
   EXPECT_EQ(regex.problem(), "");
 }
 
-TEST(TopicRegex, SaysWhatIsWrongWithAnExpressionAndMatchesNothing) {
-  EXPECT_NE(regex_problem("["), "");
-  EXPECT_NE(regex_problem(std::string(100'000, 'a')), "");
+TEST(TopicRegex, says_what_is_wrong_with_an_expression_and_matches_nothing) {
+  EXPECT_NE(TopicRegex("[").problem(), "");
+  EXPECT_NE(TopicRegex(std::string(100'000, 'a')).problem(), "");
   EXPECT_FALSE(TopicRegex("[").matches("["));
 }
 
-TEST(TopicRegex, BackReferencesAreRefused) { EXPECT_NE(regex_problem("(a)\\1"), ""); }
+TEST(TopicRegex, back_references_are_refused) { EXPECT_NE(TopicRegex("(a)\\1").problem(), ""); }
 
-TEST(TopicRegex, AnExpressionThatWouldExplodeIsRefusedOrCheap) {
+TEST(TopicRegex, an_expression_that_would_explode_is_refused_or_cheap) {
   // Ten nested repetitions of a thousand: far more than the memory that is allowed.
-  EXPECT_NE(regex_problem("((a{1000}){1000}){1000}"), "");
+  EXPECT_NE(TopicRegex("((a{1000}){1000}){1000}").problem(), "");
   EXPECT_FALSE(TopicRegex("(a*)*b").matches(std::string(249, 'a')));
 }
 

@@ -3,19 +3,23 @@
 // A job looks at the folded state, does what is due, and proposes commands whose guards make a
 // second broker that does the same harmless. It may be killed between any two of its steps: what it
 // has uploaded and not committed is an orphan, what it has deleted and not told is deleted again.
+//
+// Tests: maintenance/ownership_test.cc, maintenance/every_step_test.cc.
 #pragma once
 
+#include <algorithm>
 #include <string_view>
 
 #include "base/log.h"
 #include "base/metrics.h"
 #include "base/result.h"
 #include "commitlog/commit_log.h"
-#include "engine/fetch/cache.h"
+#include "engine/jobs/destruction_guard.h"
+#include "engine/jobs/disk_space.h"
+#include "engine/jobs/log_waste.h"
 #include "engine/jobs/pacer.h"
 #include "engine/log/follower.h"
 #include "engine/log/proposer.h"
-#include "engine/maintenance/topic_rules.h"
 #include "engine/options.h"
 #include "objstore/object_store.h"
 #include "rt/off_loop.h"
@@ -24,26 +28,26 @@
 
 namespace weir::engine {
 
-/// What all jobs of a broker share; it outlives them.
-struct JobContext {
+/// What the jobs of one runner share; it outlives them. Jobs that work on records extend it.
+struct CoreJobContext {
   rt::Loop& loop;
   objstore::ObjectStore& store;
   commitlog::CommitLog& log;
   Follower& follower;
   Proposer& proposer;
-  const TopicConfigs& configs;
-  /// What was written or read lately need not be read again. May be null.
-  const Cache* cache;
-  /// For what takes long. May be null: then it happens on the loop.
+  /// Long work runs on this pool, or on the loop if it is null.
   rt::Workers* workers;
   const Options& options;
   Pacer& pacer;
-  /// Of passes that hold many sources at once; a compaction of one large partition is outside.
+  /// Steps that hold much memory take turns. The compaction of one large partition does not.
   rt::Turn* turn;
   Logger& logger;
   Metrics& metrics;
-  /// Rules of topics, parsed.
-  ByTopic<TopicRules> topic_rules = {};
+  DestructionGuard& guard;
+  DiskSpace& space;
+  const LogWaste& waste;
+  /// The log was folded up to here when this process began to serve.
+  Position started_at = {};
   /// Set when the broker stops: a job ends at its next step.
   bool stopping = false;
 
@@ -52,29 +56,33 @@ struct JobContext {
   bool may_go_on() const { return !stopping && follower.halted().empty() && !follower.truncated(); }
 };
 
+/// A broker may live for less than a job's period, so it does not wait for one after its start.
+inline constexpr Duration kFirstRoundAfter = 5s;
+
 class Job {
  public:
   virtual ~Job() = default;
   virtual std::string_view name() const = 0;
   virtual Duration period() const = 0;
-  /// One round. True: something was done, and more is due at once.
+  /// Returns the time from the start of the broker to the first round.
+  virtual Duration first_pause(Duration cluster_age) const {
+    return cluster_age < period() ? period() : std::min(period(), kFirstRoundAfter);
+  }
+  /// Does one round. Returns true if more is due at once.
   virtual rt::Task<Result<bool>> run_once() = 0;
 };
 
 /// Whether this broker is the one of the live ones that does `what` (rendezvous hash).
-bool is_mine(const JobContext& context, Bytes what);
-bool is_mine(const JobContext& context, std::string_view what);
-bool is_mine(const JobContext& context, const state::PartitionRef& at);
+bool is_mine(const CoreJobContext& context, Bytes what);
+bool is_mine(const CoreJobContext& context, std::string_view what);
+bool is_mine(const CoreJobContext& context, const api::PartitionRef& at);
 
-/// What maintenance must know of a topic's settings. Valid until the next call.
-const TopicRules& rules_of(JobContext& context, const state::TopicInfo& topic);
-
-/// Bytes in memory for one that is stored of this topic, at most.
-std::uint64_t memory_weight_of(const JobContext& context, const state::TopicInfo& topic);
+/// Returns the position after the second-newest noted snapshot. The floor never passes it.
+Position noted_floor(const state::State& state);
 
 template <class F>
-auto off_loop(JobContext& context, F work) {
-  return off_loop(context.loop, context.workers, std::move(work));
+auto off_loop(CoreJobContext& context, F work) {
+  return rt::off_loop(context.loop, context.workers, std::move(work));
 }
 
 /// How long a job waits for the outcome of a command.

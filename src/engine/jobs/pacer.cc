@@ -6,10 +6,18 @@
 
 namespace weir::engine {
 
+namespace {
+/// Where more requests than this are allowed, nobody waits for one. Flushes are then so many that a
+/// job which gave way before each read would never catch up with them.
+constexpr std::uint64_t kScarceRequestsPerSecondMax = 10'000;
+}  // namespace
+
 rt::Task<void> Pacer::take(std::uint64_t bytes) {
   MonoTime begun = loop_.now();
-  MonoTime gives_way_until = begun + kGiveWayMax;
-  while (busy_ && busy_() && loop_.now() < gives_way_until)
+  // Producers may always be waiting, so all jobs give way together, in every other period.
+  const MonoTime gives_way_until = begun - (begun - MonoTime{}) % (2 * kGiveWayMax) + kGiveWayMax;
+  const bool scarce = rates_.requests_per_second <= kScarceRequestsPerSecondMax;
+  while (scarce && busy_ && busy_() && loop_.now() < gives_way_until)
     co_await rt::sleep_for(loop_, kGiveWayPause);
   // A short idle time is credited, so that a burst within the rate does not wait.
   MonoTime start = std::max(free_at_, loop_.now() - kPacerBurst);

@@ -33,7 +33,7 @@ class Pacer {
   rt::Loop& loop_;
   PacerRates rates_;
   std::function<bool()> busy_;
-  /// The next request may start then.
+  /// The earliest time at which the next request may start.
   MonoTime free_at_{};
   Duration waited_{};
 };

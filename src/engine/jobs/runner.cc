@@ -4,11 +4,18 @@ namespace weir::engine {
 
 namespace {
 std::string label(const Job& job) { return "job=\"" + std::string(job.name()) + "\""; }
+
+/// By this broker's clock, which may be wrong: it only decides when jobs first run.
+Duration cluster_age(const CoreJobContext& context) {
+  constexpr std::int64_t kYearMs = 8'760h / 1ms;
+  const std::int64_t now = context.loop.wall_now().value;
+  const std::int64_t first = context.state().folded_by_ms(Position(0)).value_or(now);
+  return std::clamp<std::int64_t>(now - first, 0, kYearMs) * 1ms;
+}
 }  // namespace
 
-Runner::Slot::Slot(std::unique_ptr<Job> j, JobContext& context)
+Runner::Slot::Slot(std::unique_ptr<Job> j, CoreJobContext& context)
     : job(std::move(j)),
-      status{std::string(job->name()), 0, 0, {}},
       rounds(context.metrics.counter("weir_maintenance_rounds_total", "Rounds of maintenance",
                                      label(*job))),
       failures(context.metrics.counter("weir_maintenance_failures_total",
@@ -16,10 +23,11 @@ Runner::Slot::Slot(std::unique_ptr<Job> j, JobContext& context)
       seconds(context.metrics.histogram("weir_maintenance_round_seconds",
                                         "Time of a round of maintenance", 1e-6, label(*job))) {}
 
-Runner::Runner(JobContext& context)
+Runner::Runner(CoreJobContext& context)
     : context_(context), wake_(context.loop), scope_(context.loop) {}
 
 rt::Task<void> Runner::run() {
+  context_.started_at = context_.state().position().value_or(Position(0));
   for (std::unique_ptr<Slot>& slot : jobs_) scope_.spawn(repeat(*slot));
   co_await scope_.join();
 }
@@ -30,7 +38,7 @@ void Runner::stop() {
 }
 
 rt::Task<void> Runner::repeat(Slot& slot) {
-  MonoTime next = context_.loop.now() + slot.job->period();
+  MonoTime next = context_.loop.now() + slot.job->first_pause(cluster_age(context_));
   while (!context_.stopping) {
     // Only `stop` notifies, so this is the pause between two rounds.
     co_await wake_.wait_until(next);
@@ -49,22 +57,24 @@ rt::Task<Result<bool>> Runner::round(Slot& slot) {
   auto more = co_await slot.job->run_once();
   slot.running = false;
   slot.rounds.add();
-  ++slot.status.rounds;
   slot.seconds.observe(static_cast<std::uint64_t>((context_.loop.now() - begun) / 1us));
   if (!more) {
     slot.failures.add();
-    ++slot.status.failures;
-    slot.status.last_error = describe(more.error());
+    slot.last_error = describe(more.error());
     context_.logger.warn("maintenance_failed",
-                         {{"job", slot.job->name()}, {"error", slot.status.last_error}});
+                         {{"job", slot.job->name()}, {"error", slot.last_error}});
   }
   co_return more;
 }
 
-std::vector<MaintenanceStatus> Runner::status() const {
-  std::vector<MaintenanceStatus> all;
+std::vector<api::Status> Runner::status() const {
+  std::vector<api::Status> all;
   all.reserve(jobs_.size());
-  for (const std::unique_ptr<Slot>& slot : jobs_) all.push_back(slot->status);
+  for (const std::unique_ptr<Slot>& slot : jobs_)
+    all.push_back({{"job", std::string(slot->job->name())},
+                   {"rounds", slot->rounds.value()},
+                   {"failures", slot->failures.value()},
+                   {"last_error", slot->last_error}});
   return all;
 }
 

@@ -2,13 +2,15 @@
 //
 // A round that found work is followed by the next at once, any other after the job's period. A
 // failed round is logged and comes again; nothing here fails a client's request.
+//
+// Tests: maintenance/maintenance_test.cc.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "api/engine.h"
+#include "api/status.h"
 #include "engine/jobs/job.h"
 #include "rt/scope.h"
 
@@ -17,9 +19,9 @@ namespace weir::engine {
 class Runner {
  public:
   /// `context` outlives the runner.
-  explicit Runner(JobContext& context);
+  explicit Runner(CoreJobContext& context);
 
-  /// Before `run`. The job lives as long as the runner.
+  /// Adds a job, before `run` is called. The job lives as long as the runner.
   template <class AnyJob>
   AnyJob& add(std::unique_ptr<AnyJob> job) {
     AnyJob& added = *job;
@@ -29,15 +31,16 @@ class Runner {
   rt::Task<void> run();
   void stop();
 
-  std::vector<MaintenanceStatus> status() const;
-  /// Runs one round of a job now; for tests. False if there is none of that name.
+  /// Returns one row for each job, in the order in which they were added.
+  std::vector<api::Status> status() const;
+  /// Runs one round of a job now; for tests. Errors: not_found, and those of the job.
   rt::Task<Result<bool>> run_now(std::string name);
 
  private:
   struct Slot {
-    Slot(std::unique_ptr<Job> j, JobContext& context);
+    Slot(std::unique_ptr<Job> j, CoreJobContext& context);
     std::unique_ptr<Job> job;
-    MaintenanceStatus status;
+    std::string last_error;
     bool running = false;
     Counter& rounds;
     Counter& failures;
@@ -46,7 +49,7 @@ class Runner {
   rt::Task<void> repeat(Slot& slot);
   rt::Task<Result<bool>> round(Slot& slot);
 
-  JobContext& context_;
+  CoreJobContext& context_;
   std::vector<std::unique_ptr<Slot>> jobs_;
   rt::Event wake_;
   rt::Scope scope_;

@@ -6,16 +6,17 @@
 namespace weir::engine {
 
 namespace {
-/// Pause between two tries of a read that failed; the waiters have deadlines of their own.
+/// A failed read is repeated after this pause; the waiters have deadlines of their own.
 constexpr Duration kReadRetryPause = 50ms;
 }  // namespace
 
 Follower::Follower(rt::Loop& loop, commitlog::CommitLog& log, Logger& logger,
-                   DecisionRing& decisions, Duration grace)
+                   DecisionRing& decisions, Duration grace, Hooks hooks)
     : loop_(loop),
       log_(log),
       logger_(logger),
       decisions_(decisions),
+      hooks_(std::move(hooks)),
       proof_(loop, log, grace),
       progress_(loop),
       barrier_done_(loop),
@@ -42,9 +43,9 @@ void Follower::halt_if_log_is_gone(const Error& error) {
 
 /// What a later level means is not known here; to go on would be to guess.
 Result<void> Follower::check_level(FeatureLevel level, const std::string& where) {
-  if (level.value <= state::kFeatureLevelNewest) return {};
+  if (level.value <= api::kFeatureLevelNewest) return {};
   halt("the cluster has feature level " + std::to_string(level.value) + " (" + where +
-       "), and this program knows levels up to " + std::to_string(state::kFeatureLevelNewest) +
+       "), and this program knows levels up to " + std::to_string(api::kFeatureLevelNewest) +
        "; start a newer version of weir here");
   return fail(ErrorCode::unsupported, halted_);
 }
@@ -70,8 +71,7 @@ Result<void> Follower::offer(Position at, const SharedBytes& entry) {
   if (at.value > 0 && view->header.previous != state_.nonce()) {
     halt("log entry at " + where +
          " does not continue the chain that this broker has folded; the store was rolled back or "
-         "two stores were "
-         "mixed. Stop all brokers of this cluster and restore one consistent copy");
+         "two stores were mixed. Stop all brokers of this cluster and restore one consistent copy");
     return fail(ErrorCode::corrupt, halted_);
   }
   WEIR_TRY(check_level(view->header.level, where));
@@ -82,11 +82,11 @@ Result<void> Follower::offer(Position at, const SharedBytes& entry) {
       {static_cast<std::int64_t>(at.value), static_cast<std::int64_t>(folded.outcomes.size()),
        (loop_.now() - begun) / 1us});
   bytes_folded_ += entry.size();
-  last_read_ = loop_.now();
+  note_read();
   // An entry may raise the level; its own outcomes are of the level before, but nobody may rely on
   // a state that has another meaning now.
   WEIR_TRY(check_level(state_.level(), where));
-  for (FoldListener* listener : listeners_) listener->on_folded(*view, folded);
+  hooks_.after_fold(*view, folded);
   progress_.notify_all();
   return {};
 }
@@ -94,8 +94,10 @@ Result<void> Follower::offer(Position at, const SharedBytes& entry) {
 rt::Task<Result<bool>> Follower::read_next() {
   Position at = next();
   MonoTime started = loop_.now();
+  if (!unanswered_since_) unanswered_since_ = started;
   auto found = co_await log_.read(at);
   if (!found) {
+    read_error_ = describe(found.error());
     if (found.error().is(ErrorCode::precondition)) note_truncated(at);
     halt_if_log_is_gone(found.error());
     co_return with_context(found.error(), "reading the commit log");
@@ -103,7 +105,7 @@ rt::Task<Result<bool>> Follower::read_next() {
   WEIR_CO_TRY(co_await confirm(at));
   // Somebody else was faster; what was read says nothing any more.
   if (at != next()) co_return true;
-  last_read_ = loop_.now();
+  note_read();
   if (*found)
     WEIR_CO_TRY(offer(at, **found));
   else
@@ -113,6 +115,7 @@ rt::Task<Result<bool>> Follower::read_next() {
 }
 
 rt::Task<Result<void>> Follower::confirm(Position at) {
+  if (vanished_) co_return fail(ErrorCode::unavailable, trouble());
   auto counts = co_await proof_.counts(at);
   if (!counts) co_return with_context(counts.error(), "reading the floor of the commit log");
   // What is folded already is not looked at again.
@@ -128,14 +131,38 @@ void Follower::note_truncated(Position at) {
   truncated_ = true;
   logger_.warn("log_truncated_beyond_us", {{"log", log_.describe()}, {"position", next().value}});
   progress_.notify_all();
-  if (on_truncated_) on_truncated_();
+  hooks_.readability_changed();
+}
+
+void Follower::note_read() {
+  last_read_ = loop_.now();
+  unanswered_since_.reset();
+  read_error_.clear();
+}
+
+void Follower::note_vanished(bool vanished) {
+  if (std::exchange(vanished_, vanished) == vanished) return;
+  if (vanished)
+    logger_.error("log_vanished", {{"reason", trouble()}});
+  else
+    logger_.info("log_readable_again", {{"log", log_.describe()}, {"position", next().value}});
+  hooks_.readability_changed();
+}
+
+std::string Follower::trouble() const {
+  if (vanished_)
+    return "the store shows nothing of the commit log at " + log_.describe() +
+           "; check the way to the store, and restore the log from a copy if it was removed";
+  if (!unanswered_since_ || loop_.now() - *unanswered_since_ < kTroubleShownAfter) return {};
+  return "the commit log at " + log_.describe() +
+         (read_error_.empty() ? " does not answer" : " cannot be read: " + read_error_);
 }
 
 void Follower::note_readable() {
   if (!truncated_) return;
   truncated_ = false;
   logger_.info("log_readable_again", {{"log", log_.describe()}, {"position", next().value}});
-  if (on_truncated_) on_truncated_();
+  hooks_.readability_changed();
 }
 
 rt::Task<void> Follower::read_into(Position at, Result<std::optional<SharedBytes>>& out) {
@@ -202,17 +229,22 @@ rt::Task<Result<void>> Follower::barrier(MonoTime deadline) {
                      " did not answer in time to prove that nothing was missed");
 }
 
+void Follower::note_barriers_proved(std::uint64_t wanted) {
+  if (wanted <= barrier_proved_) return;
+  barrier_proved_ = wanted;
+  decisions_.record(
+      loop_.now(), DecisionKind::barrier,
+      {static_cast<std::int64_t>(next().value), static_cast<std::int64_t>(barriers_waiting_)});
+  barrier_done_.notify_all();
+}
+
 rt::Task<void> Follower::prove_barriers() {
   while (barrier_proved_ < barrier_wanted_ && halted_.empty() && !stopping_) {
     std::uint64_t covers = barrier_wanted_;
     auto found = co_await read_next();
-    while (found && *found) found = co_await read_next();
+    while (found && *found && barrier_proved_ < covers) found = co_await read_next();
     if (found) {
-      barrier_proved_ = covers;
-      decisions_.record(
-          loop_.now(), DecisionKind::barrier,
-          {static_cast<std::int64_t>(next().value), static_cast<std::int64_t>(barriers_waiting_)});
-      barrier_done_.notify_all();
+      note_barriers_proved(covers);
     } else {
       logger_.warn("barrier_read_failed", {{"error", describe(found.error())}});
       co_await rt::sleep_for(loop_, kReadRetryPause);
@@ -221,31 +253,49 @@ rt::Task<void> Follower::prove_barriers() {
   barrier_running_ = false;
 }
 
+/// Returns nothing if the entry is absent.
+rt::Task<Result<std::optional<Nonce>>> Follower::nonce_at(Position at) {
+  auto found = co_await log_.read(at);
+  if (!found) {
+    halt_if_log_is_gone(found.error());
+    co_return std::unexpected(found.error());
+  }
+  if (!*found) co_return std::nullopt;
+  auto view = state::decode_entry(**found);
+  if (!view) co_return std::unexpected(view.error());
+  co_return view->header.nonce;
+}
+
 rt::Task<void> Follower::check_tail() {
-  std::optional<Position> at = state_.position();
+  const std::optional<Position> at = state_.position();
   if (!at || !halted_.empty()) co_return;
-  Nonce nonce = state_.nonce();
-  auto found = co_await log_.read(*at);
-  if (!found) halt_if_log_is_gone(found.error());
-  if (!found || state_.position() != at) co_return;
-  std::string where = log_.describe() + " position " + std::to_string(at->value);
-  auto view = *found ? state::decode_entry(**found) : Result<state::EntryView>{};
-  if (*found && view && view->header.nonce == nonce) co_return;
+  const Nonce nonce = state_.nonce();
+  auto stored = co_await nonce_at(*at);
+  if (!stored) co_return;
+  if (*stored == nonce) co_return note_vanished(false);
   // A truncated prefix also reads as absent, or as a late create that landed there; the floor tells
   // these from a store that was rolled back.
   auto floor = co_await log_.read_floor();
-  if (!floor || *floor > *at || state_.position() != at) co_return;
-  if (!*found) {
-    halt("the log entry at " + where +
-         ", which this broker has folded, is gone: the store was rolled back to an older copy. "
-         "Stop all brokers of "
-         "this cluster; what was acknowledged since that copy is lost");
-    co_return;
+  if (!floor) co_return note_vanished(vanished_ || !*stored);
+  if (*floor > *at) co_return note_vanished(false);
+  if (!*stored && floor->value == 0 && !log_.guards_floor()) {
+    auto genesis = co_await log_.read(Position(0));
+    if (!genesis) co_return;
+    if (!*genesis) co_return note_vanished(true);
   }
-  if (view)
-    halt("the log entry at " + where +
-         " is another one than this broker has folded: the store was replaced. Stop "
-         "all brokers of this cluster and restore one consistent copy");
+  // The store may have come back between the first answer and the others.
+  if (!*stored) stored = co_await nonce_at(*at);
+  if (!stored || *stored == nonce || state_.position() != at) co_return;
+  const std::string entry =
+      "the log entry at " + log_.describe() + " position " + std::to_string(at->value);
+  if (*stored)
+    halt(entry +
+         " is another one than this broker has folded: the store was replaced. Stop all brokers of "
+         "this cluster and restore one consistent copy");
+  else
+    halt(entry +
+         ", which this broker has folded, is gone: the store was rolled back to an older copy. "
+         "Stop all brokers of this cluster; what was acknowledged since that copy is lost");
 }
 
 void Follower::stop() {

@@ -1,9 +1,9 @@
 // Follower: reads the commit log, folds it, and proves that nothing committed was missed.
 //
-// It owns the cluster state. Entries arrive from three sides: from the proposer that won or lost a
-// position, from a poll, and from a barrier; `offer` takes them in any order of arrival and folds
-// only the next one, so the sides need not know of each other. Duty 4g: a barrier is proved by
-// reading the next position as absent, started after the request; waiting requests share one proof.
+// It owns the cluster state. Entries arrive from three sides: from the entry writer that won or
+// lost a position, from a poll, and from a barrier; `offer` takes them in any order of arrival and
+// folds only the next one, so the sides need not know of each other. A barrier is proved by reading
+// the next position as absent, started after the request; waiting requests share one proof.
 //
 // A result counts only as log_proof.h says; when the log begins beyond our position, `truncated`
 // says so, and the engine starts anew from a snapshot.
@@ -30,53 +30,60 @@
 
 namespace weir::engine {
 
-/// Told of each entry right after it was folded, on the engine's loop; may not suspend.
-class FoldListener {
- public:
-  virtual ~FoldListener() = default;
-  virtual void on_folded(const state::EntryView& entry, const state::Folded& folded) = 0;
-};
-
 class Follower {
  public:
+  /// How the follower tells its owner what happened. Neither function may suspend.
+  struct Hooks {
+    /// Is called right after each entry was folded.
+    std::function<void(const state::EntryView&, const state::Folded&)> after_fold;
+    /// Is called when `truncated` or `vanished` changes, except by `reset`.
+    std::function<void()> readability_changed;
+  };
   Follower(rt::Loop& loop, commitlog::CommitLog& log, Logger& logger, DecisionRing& decisions,
-           Duration grace = 0ms);
+           Duration grace, Hooks hooks);
 
   const state::State& state() const { return state_; }
   state::State& mutable_state() { return state_; }
-  /// Position of the entry to be folded next.
+  /// Returns the position of the entry to be folded next.
   Position next() const;
-  /// Replaces the state by that of a snapshot, at start-up; a damaged entry before it no longer
-  /// matters.
+  /// Replaces the state by that of a snapshot. A damaged entry before it no longer matters.
   void reset(state::State state) {
     state_ = std::move(state);
     halted_.clear();
     truncated_ = false;
   }
   LogProof& proof() { return proof_; }
-  /// Whether what was read at `at` may be believed; if not, this broker has been left behind by
-  /// truncation. Errors: unavailable (then `truncated` is true), or of reading the floor.
+  /// Succeeds if what the log said about `at` may be believed. Fails with unavailable if the log
+  /// has vanished or truncation has left this broker behind, or with the error of reading the
+  /// floor.
   rt::Task<Result<void>> confirm(Position at);
   /// The log begins beyond our position: only a snapshot helps. Cleared by `reset`, and by a read
   /// that counts: one that began before the log was truncated may bring us past its floor.
   bool truncated() const { return truncated_; }
-  /// Something at `at` was refused because the log begins beyond. Of what is folded by now that
-  /// says nothing.
+  /// Records that the floor has passed `at`. That is ignored if the position is folded by now.
   void note_truncated(Position at);
-  /// Told when `truncated` changes, but for `reset`; may not suspend.
-  void on_truncated(std::function<void()> told) { on_truncated_ = std::move(told); }
-  /// Listeners are told in the order of being added; they outlive the follower's work.
-  void add_listener(FoldListener* listener) { listeners_.push_back(listener); }
+  /// The store shows nothing of the log, neither our last entry nor its beginning. That may be a
+  /// fault on the way to it, so nothing is believed or written until `check_tail` finds it again.
+  bool vanished() const { return vanished_; }
+  /// Says why the log could not be read for some seconds. The text is empty if all is well.
+  std::string trouble() const;
+  /// Tells whether the last read of the next position failed.
+  bool read_failed() const { return vanished_ || !read_error_.empty(); }
 
   /// Folds `entry` if it is the next one; one that is already folded is ignored. The bytes may lack
   /// the inline section. Errors (after halting): corrupt.
   Result<void> offer(Position at, const SharedBytes& entry);
-  /// Reads the next position. True: an entry was found and folded; false: absent.
+  /// Reads and folds the next entry. Returns false if it is absent.
   rt::Task<Result<bool>> read_next();
-  /// Folds up to the first absent position with large sequential reads. For start-up.
+  /// Folds up to the first absent position, with the large reads that suit a start-up.
   rt::Task<Result<void>> replay();
   /// Folds everything that was committed before the call. Errors: timed_out, unavailable.
   rt::Task<Result<void>> barrier(MonoTime deadline);
+  /// Counts the barriers asked for so far. A create that begins after this call and wins proves
+  /// them too, which a broker that writes without a pause needs: it never finds the next position
+  /// absent.
+  std::uint64_t barriers_wanted() const { return barrier_wanted_; }
+  void note_barriers_proved(std::uint64_t wanted);
   /// Checks that the last folded entry is still in the log as folded; halts if the store was rolled
   /// back.
   rt::Task<void> check_tail();
@@ -87,10 +94,10 @@ class Follower {
   void halt_if_log_is_gone(const Error& error);
   const std::string& halted() const { return halted_; }
   std::size_t barriers_waiting() const { return barriers_waiting_; }
-  /// Notified after each folded entry and when the follower halts.
+  /// This event is notified after each folded entry and when the follower halts.
   rt::Event& progress() { return progress_; }
   std::uint64_t bytes_folded() const { return bytes_folded_; }
-  /// When the log was last read with success: an entry, or that there is none yet.
+  /// Returns when the log last showed an entry, or that there is none yet.
   MonoTime last_read() const { return last_read_; }
 
   void stop();
@@ -98,9 +105,12 @@ class Follower {
 
  private:
   void note_readable();
+  void note_vanished(bool vanished);
+  void note_read();
+  rt::Task<Result<std::optional<Nonce>>> nonce_at(Position at);
   rt::Task<void> prove_barriers();
   Result<void> check_level(FeatureLevel level, const std::string& where);
-  /// The entries from `from` on, read side by side, up to the first absent one.
+  /// Reads the entries from `from` on, side by side, up to the first absent one.
   rt::Task<Result<std::vector<SharedBytes>>> read_ahead(Position from);
   rt::Task<void> read_into(Position at, Result<std::optional<SharedBytes>>& out);
 
@@ -109,11 +119,13 @@ class Follower {
   Logger& logger_;
   DecisionRing& decisions_;
   state::State state_;
-  std::vector<FoldListener*> listeners_;
+  Hooks hooks_;
   std::string halted_;
   bool stopping_ = false;
   bool truncated_ = false;
-  std::function<void()> on_truncated_;
+  bool vanished_ = false;
+  std::optional<MonoTime> unanswered_since_;
+  std::string read_error_;
   LogProof proof_;
 
   rt::Event progress_;

@@ -1,4 +1,4 @@
-// LogProof: whether a result at a log position may be believed (docs/design.md, 4e).
+// LogProof: whether a result at a log position may be believed.
 //
 // Entries below the floor are removed, and a store that does not see the chain lets a late create
 // land on a freed name. So a result at position n (a win, an entry, an absence) may be a lie if n
@@ -22,11 +22,12 @@ namespace weir::engine {
 
 class LogProof {
  public:
-  /// `grace` 0: no clock is trusted, every result is confirmed by reading the floor.
+  /// With a `grace` of 0 no clock is trusted, and every result is confirmed by reading the floor.
   LogProof(rt::Loop& loop, commitlog::CommitLog& log, Duration grace)
       : loop_(loop), log_(log), grace_(grace) {}
 
-  /// Whether a result at `at` that has just arrived counts. Errors: of reading the floor.
+  /// Tells whether a result that has just arrived for `at` counts. Fails if the floor is needed and
+  /// cannot be read.
   rt::Task<Result<bool>> counts(Position at);
   /// A confirmed result (a win or an absence) proves the tail as of the start of its request.
   void proved_since(MonoTime started);

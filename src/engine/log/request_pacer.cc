@@ -7,13 +7,14 @@ namespace weir::engine {
 
 namespace {
 
-/// Over how long the load is averaged.
+/// The load is averaged over this time.
 constexpr double kLoadSeconds = 2.0;
-/// More requests for each byte a second, so that a loaded broker is fast.
+/// The budget grows with the load, so that a busy broker is fast.
 constexpr double kRequestsPerByte = 0.5 / 1e6;
-/// Of the budget; the rest is for reads, merges, snapshots and truncation.
+/// Flushes and entries get this share of the budget; the rest is for reads, merges, snapshots and
+/// truncation.
 constexpr double kShareOfWrites = 0.8;
-/// What may be saved up, and how far the bounds of callers may overdraw.
+/// This many requests may be saved up, or overdrawn by callers that can wait no longer.
 constexpr double kTokensMax = 3;
 constexpr double kTokensMin = -3;
 

@@ -24,22 +24,22 @@ class RequestPacer {
  public:
   RequestPacer(const rt::Clock& clock, const RequestBudget& budget);
 
-  /// False where requests are free: then nothing ever waits.
+  /// The pacer is inactive where requests are free, and then nothing ever waits.
   bool active() const { return budget_.requests_per_second > 0; }
-  /// Brokers that share the budget; at least 1.
+  /// Sets how many brokers share the budget.
   void set_brokers(std::size_t live) { brokers_ = live > 0 ? live : 1; }
-  /// Record bytes that producers have brought.
+  /// Counts record bytes from producers, which raise the budget.
   void note_load(std::uint64_t bytes);
-  /// Writes that have been sent.
+  /// Charges the budget for writes that have been sent.
   void spend(double requests);
-  /// When the budget has `requests`; not after now if it has them already.
+  /// Returns when the budget will allow this many requests, which may be now.
   MonoTime when(double requests);
-  /// How long a create waits for the budget at most after the one before.
+  /// A create waits for the budget at most this long after the one before.
   Duration commit_gap_max() const;
 
  private:
   void advance();
-  /// Writes a second that are aimed at, as of the last `advance`.
+  /// Returns the target in writes per second, as of the last `advance`.
   double rate() const;
 
   const rt::Clock& clock_;

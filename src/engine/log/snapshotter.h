@@ -7,8 +7,10 @@
 // rendezvous weight does, the others only when it has not for twice the time (it may be the very
 // one that comes and goes). When a broker was lost, one is due at once: it may have met a damaged
 // log entry, and can only start behind it, from a snapshot of somebody who folded that entry
-// before. Old ones are removed once three newer ones are noted: truncation relies on the
-// second-newest (maintenance/truncation_job.h).
+// before. Truncation may ask for one sooner, and removes the old ones
+// (maintenance/truncation_job.h).
+//
+// Tested in engine/cluster_faults_test.cc and engine/maintenance/ownership_test.cc.
 #pragma once
 
 #include <memory>
@@ -19,13 +21,12 @@
 #include "base/log.h"
 #include "base/metrics.h"
 #include "engine/log/proposer.h"
+#include "engine/log/snapshot_objects.h"
 #include "engine/options.h"
 #include "objstore/object_store.h"
 #include "state/snapshot/snapshot.h"
 
 namespace weir::engine {
-
-std::string snapshot_name(Position at, Incarnation writer, std::uint64_t counter);
 
 class Snapshotter {
  public:
@@ -40,16 +41,17 @@ class Snapshotter {
   Snapshotter(Parts parts, const Options& options);
 
   /// Loads the newest valid snapshot into the follower; an invalid one is reported and the one
-  /// before it used. False: there is none beyond what is folded. Errors: of the store.
+  /// before it used. Returns false if none is ahead of the folded state. Errors are the store's.
   rt::Task<Result<bool>> load_newest();
   rt::Task<void> run();
   void stop();
-  /// Writes one now; for drain and tests. Errors: of the store.
+  /// Writes a snapshot now, whether or not one is due.
   rt::Task<Result<void>> write();
+  enum class Haste : std::uint8_t { after_usual_pause, soon };
+  /// Asks for another snapshot, however few entries there were.
+  void request(Haste haste) { requested_ = haste; }
 
  private:
-  rt::Task<Result<std::vector<std::string>>> list_newest_first();
-  rt::Task<void> remove_old();
   bool due();
   void note_losses();
   bool preferred() const;
@@ -59,24 +61,26 @@ class Snapshotter {
   std::uint64_t counter_ = 0;
   Position last_position_;
   std::uint64_t last_bytes_folded_ = 0;
-  /// The one under way; abandoned when the state that it writes is replaced.
+  /// The snapshot under way is abandoned when the state that it writes is replaced.
   std::unique_ptr<state::SnapshotWriter> writer_;
-  /// The next one begins no earlier, for its share of the core.
+  /// The next snapshot begins no earlier than this, to keep within its share of the core.
   MonoTime rests_until_{};
   MonoTime last_time_;
-  /// Live brokers when they were last looked at.
+  /// These brokers were live at the last check.
   std::vector<Incarnation> known_;
   LeaderEpoch known_epoch_{-1};
-  /// Set while no snapshot stands behind the last loss of a broker: where that was seen, and when
-  /// the first one since the last snapshot was.
+  /// A loss of a broker is remembered until a snapshot covers it. `at` is where the latest loss was
+  /// seen, and `since` is when the first one was.
   struct Loss {
     Position at;
     MonoTime since;
   };
   std::optional<Loss> lost_;
+  std::optional<Haste> requested_;
   bool stopping_ = false;
   rt::Event wake_;
   Counter& written_;
+  Gauge& bytes_;
   Histogram& seconds_;
 };
 

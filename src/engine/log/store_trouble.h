@@ -4,6 +4,8 @@
 // produce with an error, while another one could serve. A single failure says nothing, for requests
 // are repeated; what has failed for kTroubleShownAfter without a success in between does. A value,
 // used on the engine's loop.
+//
+// Tested in engine/store_faults_test.cc.
 #pragma once
 
 #include <optional>
@@ -25,7 +27,7 @@ class StoreTrouble {
 
   std::optional<MonoTime> since() const { return since_; }
   MonoTime last() const { return last_; }
-  /// Of the last failure.
+  /// Describes the last failure.
   const std::string& what() const { return what_; }
 
  private:

@@ -1,6 +1,8 @@
 #include "engine/maintenance/deletion_job.h"
 
+#include <algorithm>
 #include <unordered_set>
+#include <utility>
 
 #include "base/narrow.h"
 #include "engine/limits.h"
@@ -9,8 +11,15 @@
 
 namespace weir::engine {
 
+namespace {
+/// The pause after a refusal doubles so many times: ten seconds become 43 minutes.
+constexpr int kBackOffDoublingsMax = 8;
+}  // namespace
+
 DeletionJob::DeletionJob(JobContext& context)
     : context_(context),
+      examined_(context.metrics.counter("weir_segments_examined_total",
+                                        "Checks whether an unreferenced segment may be deleted")),
       deleted_(context.metrics.counter("weir_segments_deleted_total",
                                        "Unreferenced segments that were deleted")),
       deleted_bytes_(context.metrics.counter("weir_segments_deleted_bytes_total",
@@ -20,51 +29,84 @@ DeletionJob::DeletionJob(JobContext& context)
       awaiting_(context.metrics.gauge("weir_segments_awaiting_deletion",
                                       "Segments that no span names and that are not gone yet")) {}
 
-std::vector<DeletionJob::Doomed> DeletionJob::due() {
-  std::vector<Doomed> found;
-  std::map<std::string, MonoTime> seen;
-  MonoTime now = context_.loop.now();
-  Position horizon = context_.state().horizon();
-  context_.state().visit_awaiting_deletion([&](const state::ObjectRef& object) {
-    std::string name = segment_name(object);
-    auto known = seen_.find(name);
-    MonoTime since = known == seen_.end() ? now : known->second;
-    seen.emplace(name, since);
-    bool ripe = now - since >= context_.rules().deletion_delay && object.born < horizon;
-    if (ripe && found.size() < kItemsPerCommandMax) found.push_back({object, std::move(name)});
-    return true;
-  });
-  seen_ = std::move(seen);
-  awaiting_.set(narrow<std::int64_t>(seen_.size()));
-  return found;
+bool DeletionJob::gather(std::uint64_t& from, Segments& doomed) {
+  const MonoTime now = context_.loop.now();
+  // Inherited segments wait for the search for another log, whose state may still name them.
+  const bool inherited_are_due =
+      oldest_start(context_) == context_.started_at && context_.guard.has_searched();
+  const Segments slice = context_.state().awaiting_deletion(from, kItemsPerCommandMax);
+  examined_.add(slice.size());
+  auto next = waiting_.lower_bound(from);
+  for (const state::SegmentInfo& segment : slice) {
+    // Those in between were forgotten.
+    while (next != waiting_.end() && next->first < segment.number) next = waiting_.erase(next);
+    next = waiting_.try_emplace(next, segment.number,
+                                Waiting{now + context_.rules().deletion_delay, first_round_});
+    const Waiting& waiting = (next++)->second;
+    from = segment.number + 1;
+    const bool due = now >= waiting.due || (waiting.inherited && inherited_are_due);
+    if (due && segment.object.born < context_.state().horizon()) doomed.push_back(segment);
+    if (doomed.size() == kItemsPerCommandMax) return true;
+  }
+  if (slice.size() == kItemsPerCommandMax) return true;
+  waiting_.erase(next, waiting_.end());
+  return false;
 }
 
 rt::Task<Result<bool>> DeletionJob::run_once() {
-  // Also while the job is another broker's, which may be gone before its delay is over.
-  std::vector<Doomed> doomed = due();
-  if (doomed.empty() || !is_mine(context_, "deletion")) co_return false;
-  std::vector<std::string> names;
-  names.reserve(doomed.size());
-  for (const Doomed& one : doomed) names.push_back(one.name);
-  co_await context_.pacer.take(0);
-  auto failures = co_await context_.store.remove(std::move(names));
-  if (!failures) co_return with_context(failures.error(), "deleting segments");
-  std::unordered_set<std::string> failed;
-  for (const auto& [name, error] : *failures) {
-    refused_.add();
-    failed.insert(name);
-    context_.logger.warn("segment_not_deleted", {{"object", name}, {"error", describe(error)}});
+  Result<void> done;
+  Segments doomed;
+  std::uint64_t from = 0;
+  for (bool more = true; more && context_.may_go_on();) {
+    // Delays also run while the job is another broker's, which may leave before they are over.
+    more = gather(from, doomed);
+    if (!done || !is_mine(context_, "deletion")) doomed.clear();
+    if (doomed.size() == kItemsPerCommandMax || (!more && !doomed.empty()))
+      done = co_await destroy(std::exchange(doomed, {}));
+    awaiting_.set(narrow<std::int64_t>(context_.state().counts().segments_awaiting_deletion));
+    if (more) co_await rt::yield(context_.loop);
   }
-  std::erase_if(doomed, [&](const Doomed& one) { return failed.contains(one.name); });
-  bool all = failed.empty();
-  if (doomed.empty()) co_return false;
-  WEIR_CO_TRY(co_await forget(std::move(doomed)));
-  co_return all;
+  first_round_ = false;
+  if (!done) co_return std::unexpected(done.error());
+  co_return false;
 }
 
-rt::Task<Result<void>> DeletionJob::forget(std::vector<Doomed> deleted) {
+rt::Task<Result<void>> DeletionJob::destroy(Segments doomed) {
+  co_await context_.pacer.take(0);
+  if (!co_await context_.guard.may_destroy()) co_return Result<void>{};
+  std::vector<std::string> names;
+  names.reserve(doomed.size());
+  for (const state::SegmentInfo& one : doomed) names.push_back(segment_name(one.object));
+  auto failures = co_await context_.store.remove(names);
+  if (!failures) co_return with_context(failures.error(), "deleting segments");
+  std::unordered_set<std::string> failed;
+  for (const auto& [name, error] : *failures) failed.insert(name);
+  if (!failed.empty())
+    context_.logger.warn("segment_not_deleted", {{"object", failures->front().first},
+                                                 {"error", describe(failures->front().second)},
+                                                 {"objects", failed.size()}});
+  Segments deleted;
+  for (std::size_t i = 0; i < doomed.size(); ++i) {
+    if (failed.contains(names[i]))
+      back_off(doomed[i]);
+    else
+      deleted.push_back(doomed[i]);
+  }
+  if (deleted.empty()) co_return Result<void>{};
+  co_return co_await forget(std::move(deleted));
+}
+
+void DeletionJob::back_off(const state::SegmentInfo& segment) {
+  refused_.add();
+  Waiting& waiting = waiting_[segment.number];
+  waiting.inherited = false;
+  waiting.due = context_.loop.now() + period() * (1 << waiting.refusals);
+  if (waiting.refusals < kBackOffDoublingsMax) ++waiting.refusals;
+}
+
+rt::Task<Result<void>> DeletionJob::forget(Segments deleted) {
   state::command::ForgetSegments command;
-  for (const Doomed& one : deleted) {
+  for (const state::SegmentInfo& one : deleted) {
     command.segments.push_back({narrow<std::int64_t>(one.object.born.value),
                                 Uuid::from_bytes(one.object.writer.view()),
                                 narrow<std::int64_t>(one.object.counter)});
@@ -74,6 +116,7 @@ rt::Task<Result<void>> DeletionJob::forget(std::vector<Doomed> deleted) {
   auto outcome = co_await context_.proposer.propose(make_proposal(command),
                                                     context_.loop.now() + kJobProposeWait);
   if (!outcome) co_return with_context(outcome.error(), "forgetting deleted segments");
+  for (const state::SegmentInfo& one : deleted) waiting_.erase(one.number);
   co_return Result<void>{};
 }
 

@@ -4,13 +4,15 @@
 // the folded horizon, so no command can name it again (spec Orphans.tla). The delay is for readers
 // in flight, and counts from when this broker first saw the segment unreferenced. Data goes before
 // metadata: a segment is forgotten only after the store said that it is gone.
+// What was unreferenced before any live broker started has no readers, and does not wait.
+//
+// A round goes once through all that await deletion, a slice at a time, and deletes as it goes.
 #pragma once
 
 #include <map>
-#include <string>
 #include <vector>
 
-#include "engine/jobs/job.h"
+#include "engine/maintenance/job_context.h"
 
 namespace weir::engine {
 
@@ -19,19 +21,28 @@ class DeletionJob final : public Job {
   explicit DeletionJob(JobContext& context);
   std::string_view name() const override { return "deletion"; }
   Duration period() const override { return context_.rules().deletion_interval; }
+  Duration first_pause(Duration) const override { return Duration(0); }
   rt::Task<Result<bool>> run_once() override;
 
  private:
-  struct Doomed {
-    state::ObjectRef object;
-    std::string name;
+  struct Waiting {
+    MonoTime due;
+    /// The segment already awaited deletion when this broker started.
+    bool inherited = false;
+    std::uint8_t refusals = 0;
   };
-  std::vector<Doomed> due();
-  rt::Task<Result<void>> forget(std::vector<Doomed> deleted);
+  using Segments = std::vector<state::SegmentInfo>;
+  /// Adds the due segments of the next slice to `doomed`. Returns false after the last slice.
+  bool gather(std::uint64_t& from, Segments& doomed);
+  rt::Task<Result<void>> destroy(Segments doomed);
+  void back_off(const state::SegmentInfo& segment);
+  rt::Task<Result<void>> forget(Segments deleted);
 
   JobContext& context_;
-  /// By object name: since when it is known to be unreferenced.
-  std::map<std::string, MonoTime> seen_;
+  /// The segments that await deletion, by their number.
+  std::map<std::uint64_t, Waiting> waiting_;
+  bool first_round_ = true;
+  Counter& examined_;
   Counter& deleted_;
   Counter& deleted_bytes_;
   Counter& refused_;

@@ -157,7 +157,7 @@ class EveryStepTest : public testing::ClusterFixture {
   }
 
   void make_topics(EngineNode& a) {
-    std::vector<NewTopic> topics{
+    std::vector<api::NewTopic> topics{
         {"kept", 1, 1, {{"retention.ms", "-1"}}},
         {"short", 1, 1, {{"retention.bytes", "300"}, {"retention.ms", "-1"}}},
         {"compact", 1, 1, {{"cleanup.policy", "compact"}, {"min.cleanable.dirty.ratio", "0"}}}};
@@ -168,14 +168,14 @@ class EveryStepTest : public testing::ClusterFixture {
   }
   void fill(EngineNode& a) {
     for (int round = 0; round < kRounds; ++round)
-      for (PartitionRef at : {kept_, short_, compact_}) {
+      for (api::PartitionRef at : {kept_, short_, compact_}) {
         record::BatchBuilder builder({});
         std::string key = "k" + std::to_string(round % kKeys), value = std::to_string(round);
         // Some flushes become segments, the others stay in the log.
         if (round % 2 == 0) value += std::string(200, '.');
         builder.append(
             {.timestamp = WallMillis(1'000), .key = as_bytes(key), .value = as_bytes(value)});
-        ProduceItem item;
+        api::ProduceItem item;
         item.at = at;
         item.batch = std::move(builder).finish().value();
         item.info = record::validate_batch(item.batch.view(), {}).value();
@@ -184,11 +184,11 @@ class EveryStepTest : public testing::ClusterFixture {
   }
 
   std::vector<std::int64_t> offsets_of(const std::string& host, EngineNode& engine,
-                                       PartitionRef at) {
+                                       api::PartitionRef at) {
     std::vector<std::int64_t> offsets;
-    state::PartitionInfo info = *engine->catalog().partition(at);
+    api::PartitionInfo info = *engine->catalog().partition(at);
     for (Offset next = info.start; next < info.end;) {
-      FetchedPartition fetched = fetch(host, engine, at, next);
+      api::FetchedPartition fetched = fetch(host, engine, at, next);
       EXPECT_TRUE(fetched.ok());
       Offset before = next;
       for (const SharedBytes& part : fetched.records.parts()) {
@@ -228,7 +228,7 @@ class EveryStepTest : public testing::ClusterFixture {
               engine->follower().state().counts().segments);
   }
 
-  PartitionRef kept_, short_, compact_;
+  api::PartitionRef kept_, short_, compact_;
 };
 
 /// The requests that one cycle of all jobs makes; more would repeat what was tried.

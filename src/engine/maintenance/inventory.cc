@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include "base/units.h"
-#include "engine/log/snapshotter.h"
+#include "engine/jobs/destruction_guard.h"
+#include "engine/log/snapshot_objects.h"
 #include "engine/segment/segment.h"
+#include "engine/upkeep/floor_wait.h"
 #include "objstore/probe.h"
 
-namespace weir::engine::audit {
+namespace weir::engine {
 
 namespace {
 
@@ -78,6 +80,8 @@ std::string_view to_string(ObjectKind kind) {
     case ObjectKind::log_entry: return "log entry";
     case ObjectKind::log_file: return "log file";
     case ObjectKind::probe: return "probe";
+    case ObjectKind::snapshot_part: return "snapshot part";
+    case ObjectKind::note: return "note";
     case ObjectKind::foreign: return "foreign";
   }
   return "foreign";
@@ -87,12 +91,16 @@ ObjectIdentity identify(std::string_view name) {
   ObjectIdentity identity;
   if (name.starts_with(kLog)) return identify_log(name.substr(kLog.size()));
   if (name.starts_with(kProbe)) return identify_probe(name);
-  if (name.starts_with(kSnapshots)) {
+  if (name == kDeletionStoppedName || name == kFloorWaitName) {
+    identity.kind = ObjectKind::note;
+  } else if (name.starts_with(kSnapshots)) {
+    const bool is_part = is_snapshot_part(name);
+    if (is_part) name = name.substr(0, name.rfind('.'));
     ObjectIdentity found;
     if (parse_own_name(name.substr(kSnapshots.size()), found) &&
         snapshot_name(found.position, found.writer, found.counter) == name) {
       identity = found;
-      identity.kind = ObjectKind::snapshot;
+      identity.kind = is_part ? ObjectKind::snapshot_part : ObjectKind::snapshot;
     }
   } else if (name.starts_with(kSegments) && name.size() > kSegments.size() + 3) {
     ObjectIdentity found;
@@ -113,11 +121,11 @@ void Inventory::add(std::string name, std::uint64_t bytes) {
   objects.insert_or_assign(name, ListedObject{name, bytes, identity});
 }
 
-rt::Task<Result<Inventory>> take_inventory(objstore::ObjectStore& store) {
+rt::Task<Result<Inventory>> take_inventory(objstore::ObjectStore& store, std::string prefix) {
   Inventory inventory;
   std::string continuation;
   do {
-    auto page = co_await store.list("", continuation);
+    auto page = co_await store.list(prefix, continuation);
     if (!page) co_return with_context(page.error(), "listing " + store.describe());
     for (objstore::ObjectInfo& object : page->objects)
       inventory.add(std::move(object.name), object.size);
@@ -126,4 +134,4 @@ rt::Task<Result<Inventory>> take_inventory(objstore::ObjectStore& store) {
   co_return inventory;
 }
 
-}  // namespace weir::engine::audit
+}  // namespace weir::engine

@@ -6,7 +6,7 @@
 #include "engine/segment/segment.h"
 #include "state/testing/log_builder.h"
 
-namespace weir::engine::audit {
+namespace weir::engine {
 namespace {
 
 TEST(Identify, takes_only_names_that_weir_writes) {
@@ -33,4 +33,4 @@ TEST(Identify, takes_only_names_that_weir_writes) {
 }
 
 }  // namespace
-}  // namespace weir::engine::audit
+}  // namespace weir::engine

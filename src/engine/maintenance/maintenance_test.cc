@@ -51,7 +51,8 @@ class MaintenanceTest : public testing::ClusterFixture {
     for (const objstore::ObjectInfo& object : page->objects) names.push_back(object.name);
     return names;
   }
-  std::vector<std::string> fill(EngineNode& a, PartitionRef at, int count, std::int64_t first = 0) {
+  std::vector<std::string> fill(EngineNode& a, api::PartitionRef at, int count,
+                                std::int64_t first = 0) {
     std::vector<std::string> values;
     for (int i = 0; i < count; ++i) {
       values.push_back("value " + std::to_string(first + i));
@@ -60,14 +61,14 @@ class MaintenanceTest : public testing::ClusterFixture {
     return values;
   }
   /// The batches of the fixture are from 1970: without a bound of time.
-  PartitionRef make_topic(EngineNode& a, const std::string& name) {
-    std::vector<NewTopic> topics{{name, 1, 1, {{"retention.ms", "-1"}}}};
+  api::PartitionRef make_topic(EngineNode& a, const std::string& name) {
+    std::vector<api::NewTopic> topics{{name, 1, 1, {{"retention.ms", "-1"}}}};
     auto made = get(node("a"), a->create_topics(std::move(topics), soon("a")));
     EXPECT_TRUE(made.front().ok());
     return {made.front().id, PartitionIndex(0)};
   }
   void set_config(EngineNode& a, const char* key, std::string value) {
-    AlterConfig change;
+    api::AlterConfig change;
     change.name = "t";
     change.changes.emplace_back(key, std::move(value));
     auto done = get(node("a"), a->alter_configs({change}, soon("a")));
@@ -80,7 +81,7 @@ TEST_F(MaintenanceTest, merges_small_flushes_and_serves_the_same_records) {
   for (std::size_t inline_bytes : {std::size_t{0}, std::size_t{1} << 20}) {
     std::string topic = "t" + std::to_string(inline_bytes);
     EngineNode& a = begin("a", inline_bytes);
-    PartitionRef at = make_topic(a, topic);
+    api::PartitionRef at = make_topic(a, topic);
     std::vector<std::string> expected = fill(a, at, 60);
     world_.run_for(20s);
     std::size_t spans = 0;
@@ -98,7 +99,8 @@ TEST_F(MaintenanceTest, merges_small_flushes_and_serves_the_same_records) {
     EngineNode& again = begin("a", inline_bytes);
     EXPECT_EQ(values_of(fetch("a", again, at, Offset(0)).records), expected);
     EXPECT_EQ(values_of(fetch("a", again, at, Offset(33)).records).front(), "value 33");
-    TimestampAnswer found = get(node("a"), again->find_timestamps({{at, 500}}, soon("a"))).front();
+    api::TimestampAnswer found =
+        get(node("a"), again->find_timestamps({{at, 500}}, soon("a"))).front();
     EXPECT_EQ(found.offset, Offset(0));
     node("a").kill();
   }
@@ -106,7 +108,7 @@ TEST_F(MaintenanceTest, merges_small_flushes_and_serves_the_same_records) {
 
 TEST_F(MaintenanceTest, a_deleted_topic_leaves_no_object_behind) {
   EngineNode& a = begin("a", 0);
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   fill(a, at, 20);
   EXPECT_FALSE(objects("data/").empty());
   ASSERT_TRUE(get(node("a"), a->delete_topics({at.topic}, soon("a"))).front().ok());
@@ -117,7 +119,7 @@ TEST_F(MaintenanceTest, a_deleted_topic_leaves_no_object_behind) {
 
 TEST_F(MaintenanceTest, deleted_records_free_their_objects) {
   EngineNode& a = begin("a", 0);
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   fill(a, at, 10);
   world_.run_for(10s);
   ASSERT_TRUE(get(node("a"), a->delete_records({{at, Offset(-1)}}, soon("a"))).front().ok());
@@ -128,7 +130,7 @@ TEST_F(MaintenanceTest, deleted_records_free_their_objects) {
 
 TEST_F(MaintenanceTest, retention_by_bytes_and_by_time_frees_data) {
   EngineNode& a = begin("a", 0);
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   set_config(a, "retention.bytes", "300");
   fill(a, at, 30);
   world_.run_for(5s);
@@ -145,8 +147,8 @@ TEST_F(MaintenanceTest, retention_by_bytes_and_by_time_frees_data) {
 
 TEST_F(MaintenanceTest, a_segment_that_is_more_than_half_dead_is_rewritten) {
   EngineNode& a = begin("a", 0);
-  PartitionRef large = make_topic(a, "large");
-  PartitionRef small = make_topic(a, "small");
+  api::PartitionRef large = make_topic(a, "large");
+  api::PartitionRef small = make_topic(a, "small");
   fill(a, large, 40);
   std::vector<std::string> kept = fill(a, small, 4);
   world_.run_for(20s);
@@ -169,13 +171,16 @@ TEST_F(MaintenanceTest, a_segment_that_is_more_than_half_dead_is_rewritten) {
 
 TEST_F(MaintenanceTest, orphans_go_once_the_horizon_has_passed_them) {
   EngineNode& a = begin("a", 0);
-  PartitionRef at = make_topic(a, "t");
-  std::string orphan = segment_name(Position(1), a->status().incarnation, 4'000);
-  std::string young = segment_name(Position(1'000'000), a->status().incarnation, 4'001);
-  for (const std::string& name : {orphan, young, std::string("data/notes.txt")})
+  api::PartitionRef at = make_topic(a, "t");
+  std::string orphan = segment_name(Position(1), a->proposer().incarnation(), 4'000);
+  for (const std::string& name : {orphan, std::string("data/notes.txt")})
     ASSERT_TRUE(get(node("a"), store_.put(name, {})).has_value());
   fill(a, at, 5);
   world_.run_for(10s);
+  std::string young = segment_name(a->folded(), a->proposer().incarnation(), 4'001);
+  ASSERT_TRUE(get(node("a"), store_.put(young, {})).has_value());
+  OrphansJob collection(a->maintenance().context());
+  ASSERT_TRUE(get(node("a"), collection.run_once()).has_value());
   std::vector<std::string> left = objects("data/");
   EXPECT_EQ(std::count(left.begin(), left.end(), orphan), 0);
   EXPECT_EQ(std::count(left.begin(), left.end(), young), 1);
@@ -185,7 +190,7 @@ TEST_F(MaintenanceTest, orphans_go_once_the_horizon_has_passed_them) {
 
 TEST_F(MaintenanceTest, the_log_is_truncated_and_a_new_broker_starts_from_a_snapshot) {
   EngineNode& a = begin("a");
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   std::vector<std::string> expected;
   for (int round = 0; round < 6; ++round) {
     std::vector<std::string> more = fill(a, at, 30, round * 30);
@@ -203,7 +208,7 @@ TEST_F(MaintenanceTest, the_log_is_truncated_and_a_new_broker_starts_from_a_snap
 
 TEST_F(MaintenanceTest, the_log_stays_while_a_snapshot_that_it_needs_is_missing) {
   EngineNode& a = begin("a", 0);
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   const auto snapshots = [&] { return a->follower().state().noted_snapshots().size(); };
   int filled = 0;
   const auto fill_until = [&](std::size_t count) {
@@ -252,10 +257,10 @@ class ObjectLogMaintenanceTest : public MaintenanceTest {
 TEST_F(ObjectLogMaintenanceTest, a_broker_that_slept_through_a_truncation_starts_anew) {
   EngineNode& a = begin_on_object_log("a");
   EngineNode& b = begin_on_object_log("b");
-  PartitionRef at = make_topic(a, "t");
+  api::PartitionRef at = make_topic(a, "t");
   ASSERT_TRUE(get(node("b"), b->barrier(soon("b"))).has_value());
   node("b").pause();
-  Position slept_at = b->status().folded;
+  Position slept_at = b->folded();
   std::vector<std::string> expected;
   for (int round = 0; round < 8; ++round) {
     std::vector<std::string> more = fill(a, at, 30, round * 30);
@@ -269,9 +274,9 @@ TEST_F(ObjectLogMaintenanceTest, a_broker_that_slept_through_a_truncation_starts
   ASSERT_FALSE(get(node("a"), store_.head(name)).has_value()) << "the entry it needs is gone";
   node("b").resume();
   world_.run_for(20s);
-  EXPECT_EQ(b->status().halted, "");
+  EXPECT_EQ(b->halt_reason(), "");
   ASSERT_TRUE(get(node("b"), b->barrier(soon("b"))).has_value());
-  EXPECT_TRUE(b->status().ready);
+  EXPECT_TRUE(b->ready());
   EXPECT_EQ(values_of(fetch("b", b, at, Offset(0)).records), expected);
   EXPECT_EQ(produce("b", b, batch_of(at, {"from b"})).base_offset, Offset(240));
   EXPECT_EQ(a->catalog().brokers().size(), 2u);

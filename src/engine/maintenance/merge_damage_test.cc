@@ -44,13 +44,13 @@ class MergeDamageTest : public testing::ClusterFixture {
     constexpr std::size_t kNoCache = 1;
     a_ = &n.make<EngineNode>(n, testing::SharedStores{refusing_, log_}, options, kNoCache);
     ASSERT_TRUE(get(n, (*a_)->start(n.loop().now() + 10s)).has_value());
-    std::vector<NewTopic> topics{{"t", 2, 1, {{"retention.ms", "-1"}}}};
+    std::vector<api::NewTopic> topics{{"t", 2, 1, {{"retention.ms", "-1"}}}};
     topic_ = get(n, (*a_)->create_topics(std::move(topics), soon("a"))).front().id;
   }
   /// As many flushes with a record for both partitions.
   void fill(int flushes) {
     for (int i = 0; i < flushes; ++i) {
-      std::vector<ProduceItem> items;
+      std::vector<api::ProduceItem> items;
       for (int p = 0; p < 2; ++p) items.push_back(batch_of({topic_, PartitionIndex(p)}, {"x"}));
       for (auto& outcome : get(node("a"), (*a_)->produce(std::move(items), soon("a"))))
         ASSERT_TRUE(outcome.ok());
@@ -126,7 +126,7 @@ TEST_F(MergeDamageTest, a_store_that_refuses_everything_is_reported_and_damages_
   for (int i = 0; i < 20; ++i) refusing_.refused[segment_of(i)];
   world_.run_for(5s);
   EXPECT_EQ(spans(), std::string(20, 'f'));
-  MergeJob merge((*a_)->maintenance().context(), (*a_)->maintenance().digests());
+  MergeJob merge((*a_)->maintenance().context());
   ASSERT_TRUE(get(node("a"), merge.run_once()).has_value()) << "it is too early for the first look";
   world_.run_for(2s);
   auto failed = get(node("a"), merge.run_once());

@@ -22,20 +22,40 @@ bool is_half_dead(const state::SpanInfo& span, const MergeRules& rules) {
   return rules.is_half_dead && rules.is_half_dead(span.object);
 }
 
+namespace {
+/// A larger merged span is copied again only with a next one of at least one such part of its size.
+constexpr std::uint64_t kFreelyCopiedBytesMax = 16u << 10;
+constexpr std::uint64_t kGrowthOneIn = 4;
+
+std::int64_t date_of(const state::SpanInfo& span) {
+  return span.written_ms >= 0 ? span.written_ms : span.max_timestamp_ms;
+}
+}  // namespace
+
 bool RunShape::takes(const state::SpanInfo& span, const MergeRules& rules) const {
   if (spans_ == 0) return true;
   if (span.object.is_final != is_final_) return false;
   if (bytes_ + span.bytes > rules.run_bytes_max) return false;
-  std::int64_t youngest = std::max(youngest_ms_, span.max_timestamp_ms);
-  std::int64_t oldest = std::min(oldest_ms_, span.max_timestamp_ms);
-  return rules.extent_ms_max < 0 || oldest < 0 || youngest - oldest <= rules.extent_ms_max;
+  // The fold refuses a whole command for one span of more offsets.
+  if (offsets_ + span.records > INT32_MAX) return false;
+  if (is_final_ && spans_ == 1 && bytes_ > kFreelyCopiedBytesMax &&
+      span.bytes * kGrowthOneIn < bytes_)
+    return false;
+  std::int64_t youngest = std::max(youngest_ms_, date_of(span));
+  // A merged span shows only its youngest record. Without fixed periods its oldest would be carried
+  // along from merge to merge, and never expire.
+  if (is_final_ && rules.extent_ms_max > 0 && youngest_ms_ >= 0 &&
+      youngest / rules.extent_ms_max > youngest_ms_ / rules.extent_ms_max)
+    return false;
+  return rules.extent_ms_max < 0 || oldest_ms_ < 0 || youngest - oldest_ms_ <= rules.extent_ms_max;
 }
 
 void RunShape::add(const state::SpanInfo& span, const MergeRules& rules) {
   const bool first = spans_ == 0;
   is_final_ = span.object.is_final;
-  youngest_ms_ = first ? span.max_timestamp_ms : std::max(youngest_ms_, span.max_timestamp_ms);
-  oldest_ms_ = first ? span.max_timestamp_ms : std::min(oldest_ms_, span.max_timestamp_ms);
+  youngest_ms_ = first ? date_of(span) : std::max(youngest_ms_, date_of(span));
+  // Retention takes spans in their order, so none ends earlier than the first.
+  if (first) oldest_ms_ = date_of(span);
   // Regions are cut by what was produced, of which only a bound is known here.
   const std::uint64_t raw_bytes_max = span.bytes * rules.memory_weight;
   if (first || last_region_bytes_ + raw_bytes_max > rules.region_bytes) {
@@ -44,6 +64,7 @@ void RunShape::add(const state::SpanInfo& span, const MergeRules& rules) {
   }
   last_region_bytes_ += raw_bytes_max;
   bytes_ += span.bytes;
+  offsets_ += span.records;
   ++spans_;
 }
 
@@ -56,7 +77,7 @@ std::uint64_t memory_of(std::size_t spans, std::uint64_t bytes, std::uint64_t me
   return bytes * memory_weight + spans * kMergeSpanBytes;
 }
 
-std::optional<Hash128> digest_of(const state::State& state, const state::PartitionRef& at,
+std::optional<Hash128> digest_of(const state::State& state, const api::PartitionRef& at,
                                  std::span<const state::SpanInfo> spans) {
   std::size_t same = 0;
   state.visit_spans(at, spans.front().base, [&](const state::SpanInfo& span) {
@@ -71,11 +92,11 @@ namespace {
 
 class Planner {
  public:
-  Planner(const state::State& state, const state::PartitionRef& at, const MergeRules& rules)
+  Planner(const state::State& state, const api::PartitionRef& at, const MergeRules& rules)
       : state_(state), at_(at), rules_(rules) {}
 
-  /// False: nothing beyond this span can be settled.
-  bool look_at(const state::SpanInfo& span) {
+  /// Returns false if no later span can be old enough.
+  bool add_span(const state::SpanInfo& span) {
     if (is_unreadable(span, rules_)) {
       close();
       return true;
@@ -84,8 +105,9 @@ class Planner {
     if (!urgent) {
       bool young = place_of(span) >= rules_.settled;
       // What was merged a moment ago is young too, and older flushes may follow it.
-      if (young && !span.object.is_final) return false;
-      if (young || span.bytes >= rules_.leave_bytes || !span.object.is_final) {
+      if (young && !span.object.is_final && place_of(span) >= rules_.inline_must_move) return false;
+      if (young || span.bytes >= rules_.leave_bytes || !span.object.is_final ||
+          rules_.only_what_must_move) {
         close();
         return true;
       }
@@ -123,11 +145,11 @@ class Planner {
     if (small_flush && place_of(span) < rules_.window_end) return true;
     if (span.object.is_inline) return span.object.position < rules_.inline_must_move;
     // Each broker empties such a segment of its small flushes in a window of its own.
-    return !small_flush && is_half_dead(span, rules_);
+    return (!small_flush || rules_.only_what_must_move) && is_half_dead(span, rules_);
   }
 
   const state::State& state_;
-  state::PartitionRef at_;
+  api::PartitionRef at_;
   const MergeRules& rules_;
   std::vector<MergeRun> runs_;
   MergeRun run_;
@@ -137,7 +159,7 @@ class Planner {
 
 }  // namespace
 
-MergePlan plan_merge(const state::State& state, const state::PartitionRef& at,
+MergePlan plan_merge(const state::State& state, const api::PartitionRef& at,
                      const MergeRules& rules, Offset from, std::size_t spans_max) {
   Planner planner(state, at, rules);
   MergePlan plan;
@@ -147,7 +169,7 @@ MergePlan plan_merge(const state::State& state, const state::PartitionRef& at,
       plan.next = span.base;
       return false;
     }
-    return planner.look_at(span);
+    return planner.add_span(span);
   });
   planner.close();
   plan.runs = planner.take();

@@ -7,6 +7,7 @@
 // to be truncated, and what is left alive in segments that are more than half dead. A merged span
 // does not cover much more time, and not much more of a partition's bytes, than retention can wait
 // for, because spans are dropped whole.
+// Tested in plans_test.cc.
 #pragma once
 
 #include <functional>
@@ -20,11 +21,11 @@
 namespace weir::engine {
 
 struct MergeRules {
-  /// Spans side by side that make a merge worth it.
+  /// This many neighbouring spans make a merge worth it.
   std::size_t spans_min = 8;
-  /// The same of merged spans in this round; nothing: they stay.
+  /// This many neighbouring merged spans are merged again in this round. If unset, none are.
   std::optional<std::size_t> merged_spans_min;
-  /// Bytes in memory for one that is stored.
+  /// One stored byte takes at most this many in memory.
   std::uint64_t memory_weight = 1;
   /// Whether the topic is compacted by key.
   bool is_compacted = false;
@@ -34,21 +35,23 @@ struct MergeRules {
   std::size_t run_bytes_max = 64u << 20;
   /// Objects at or past this position are too young, unless they must move.
   Position settled;
-  /// Small spans of flushes that were placed before are merged now.
+  /// Small spans that flushes placed before this position are merged now.
   Position window_end;
-  /// Inline data below must move.
+  /// Inline data below this position must move into segments.
   Position inline_must_move;
-  /// Greatest difference between timestamps of one merged span; -1: any.
+  /// Space is short: what must move waits for no window, and takes no neighbours along.
+  bool only_what_must_move = false;
+  /// The timestamps of one merged span differ by at most this much; -1 means no limit.
   std::int64_t extent_ms_max = -1;
-  /// Segments whose living rest is to be moved.
+  /// Selects the segments whose remaining live spans are to be moved.
   std::function<bool(const state::ObjectRef&)> is_half_dead;
-  /// Objects that could not be read: what lies there stays for now.
+  /// Selects the objects that could not be read; their spans stay for now.
   std::function<bool(const state::ObjectRef&)> is_unreadable;
 };
 
-/// Where a span lies in the log, or was the log when its segment was born.
+/// Returns the position of the span's entry, or the one at which its segment was born.
 Position place_of(const state::SpanInfo& span);
-/// A span as a flush wrote it that should not stay as it is.
+/// Whether a flush wrote the span, and it should not stay as it is.
 bool is_small_flush(const state::SpanInfo& span, const MergeRules& rules);
 bool is_unreadable(const state::SpanInfo& span, const MergeRules& rules);
 bool is_half_dead(const state::SpanInfo& span, const MergeRules& rules);
@@ -58,20 +61,21 @@ class RunShape {
   /// Whether the span, which follows the others, may be merged with them.
   bool takes(const state::SpanInfo& span, const MergeRules& rules) const;
   void add(const state::SpanInfo& span, const MergeRules& rules);
-  /// Whether that is worth it where `spans_min` spans are: they must become half as many at least,
-  /// else the same spans would be rewritten for ever.
+  /// Whether a merge pays: it takes `spans_min` spans, and must at least halve their number, or the
+  /// same spans would be rewritten for ever.
   bool is_worth_it(std::size_t spans_min, const MergeRules& rules) const;
   std::size_t spans() const { return spans_; }
-  /// As they are stored.
+  /// The stored size of all spans together.
   std::uint64_t bytes() const { return bytes_; }
   bool is_final() const { return is_final_; }
 
  private:
   std::size_t spans_ = 0;
   std::uint64_t bytes_ = 0;
+  std::int64_t offsets_ = 0;
   bool is_final_ = false;
   std::size_t regions_ = 0;
-  /// In memory.
+  /// The size that the last region would have in memory.
   std::uint64_t last_region_bytes_ = 0;
   std::int64_t youngest_ms_ = -1;
   std::int64_t oldest_ms_ = -1;
@@ -80,30 +84,30 @@ class RunShape {
 std::uint64_t memory_of(std::size_t spans, std::uint64_t bytes, std::uint64_t memory_weight);
 
 struct MergeRun {
-  state::PartitionRef at;
+  api::PartitionRef at;
   Offset base;
   Offset end;
   std::vector<state::SpanInfo> spans;
   std::uint64_t bytes = 0;
-  /// Bound of each region that is made of it, unless one span alone is larger.
+  /// No region made of this run is larger, unless one span alone is.
   std::size_t region_bytes = 0;
-  /// Guard of the replacement.
+  /// The fold accepts the replacement only while the spans still have this digest.
   Hash128 digest;
   bool is_compacted = false;
 };
 
 struct MergePlan {
   std::vector<MergeRun> runs;
-  /// Where to go on, if `spans_max` ended the look.
+  /// The offset at which to continue, if planning stopped at `spans_max`.
   std::optional<Offset> next;
 };
 
-/// Guard of a replacement of exactly these spans; nothing if the state has others there.
-std::optional<Hash128> digest_of(const state::State& state, const state::PartitionRef& at,
+/// Returns the digest of exactly these spans, or nothing if the state has others there.
+std::optional<Hash128> digest_of(const state::State& state, const api::PartitionRef& at,
                                  std::span<const state::SpanInfo> spans);
 
-/// Runs in offset order, looking at no more than `spans_max` spans from `from` on.
-MergePlan plan_merge(const state::State& state, const state::PartitionRef& at,
+/// Plans runs in offset order, from at most `spans_max` spans that begin at `from`.
+MergePlan plan_merge(const state::State& state, const api::PartitionRef& at,
                      const MergeRules& rules, Offset from, std::size_t spans_max);
 
 }  // namespace weir::engine

@@ -35,9 +35,9 @@ constexpr std::size_t kSlow = 40;
 constexpr std::size_t kRounds = 200;
 
 /// Fast topics have a record in each flush, slow ones in each fortieth.
-std::vector<ProduceItem> flush_of(const std::vector<CreateTopicOutcome>& topics,
-                                  std::size_t round) {
-  std::vector<ProduceItem> items;
+std::vector<api::ProduceItem> flush_of(const std::vector<api::CreateTopicOutcome>& topics,
+                                       std::size_t round) {
+  std::vector<api::ProduceItem> items;
   for (std::size_t i = 0; i < kFast; ++i)
     items.push_back(batch_of({topics[i].id, PartitionIndex(0)}, {"fast"}));
   items.push_back(batch_of({topics[kFast + round % kSlow].id, PartitionIndex(0)}, {"slow"}));
@@ -58,7 +58,7 @@ TEST_F(MergeRequests, a_segment_of_a_flush_is_read_once_whoever_shares_it) {
   EngineNode& engine =
       n.make<EngineNode>(n, testing::SharedStores{counted, log_}, options, kNoCache);
   ASSERT_TRUE(get(n, engine->start(n.loop().now() + 10s)).has_value());
-  std::vector<NewTopic> wanted;
+  std::vector<api::NewTopic> wanted;
   for (std::size_t i = 0; i < kFast + kSlow; ++i)
     wanted.push_back({"t" + std::to_string(i), 1, 1, {{"retention.ms", "-1"}}});
   auto topics = get(n, engine->create_topics(std::move(wanted), soon("a")));
@@ -86,7 +86,7 @@ TEST_F(MergeRequests, compacted_topics_lie_side_by_side_in_what_a_merge_writes) 
   options.maintenance.merge_spans_min = 4;
   options.maintenance.compaction_interval = 1h;
   EngineNode& engine = start("a", options);
-  std::vector<NewTopic> wanted;
+  std::vector<api::NewTopic> wanted;
   for (int i = 0; i < 10; ++i)
     wanted.push_back({"t" + std::to_string(i),
                       1,
@@ -94,7 +94,7 @@ TEST_F(MergeRequests, compacted_topics_lie_side_by_side_in_what_a_merge_writes) 
                       {{"retention.ms", "-1"}, {"cleanup.policy", i % 2 ? "compact" : "delete"}}});
   auto topics = get(node("a"), engine->create_topics(std::move(wanted), soon("a")));
   for (int round = 0; round < 4; ++round) {
-    std::vector<ProduceItem> items;
+    std::vector<api::ProduceItem> items;
     for (const auto& topic : topics)
       items.push_back(batch_of({topic.id, PartitionIndex(0)}, {"value"}));
     for (const auto& outcome : get(node("a"), engine->produce(std::move(items), soon("a"))))

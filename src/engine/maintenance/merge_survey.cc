@@ -6,9 +6,9 @@
 namespace weir::engine {
 
 namespace {
-/// One in so many bytes lies in a run that is long enough.
+/// A merge is due when one in this many bytes lies in a run that is long enough.
 constexpr std::uint64_t kDueOneIn = 4;
-/// A run of so many times what is enough waits for nobody.
+/// A run of this many times the minimum length makes a merge due by itself.
 constexpr std::size_t kVeryLong = 4;
 
 std::size_t half_enough(const MergeRules& rules) {
@@ -16,9 +16,9 @@ std::size_t half_enough(const MergeRules& rules) {
 }
 }  // namespace
 
-std::optional<Offset> MergeSurvey::look_at(const state::State& state, const state::PartitionRef& at,
-                                           const MergeRules& rules, Offset offset,
-                                           std::size_t spans_max) {
+std::optional<Offset> MergeSurvey::add_spans(const state::State& state, const api::PartitionRef& at,
+                                             const MergeRules& rules, Offset offset,
+                                             std::size_t spans_max) {
   std::optional<Offset> next;
   std::size_t looked = 0;
   state.visit_spans(at, offset, [&](const state::SpanInfo& span) {
@@ -27,7 +27,9 @@ std::optional<Offset> MergeSurvey::look_at(const state::State& state, const stat
       return false;
     }
     const bool young = place_of(span) >= rules.settled;
-    if (young && !span.object.is_final) return false;
+    const bool in_the_way = place_of(span) < rules.inline_must_move;
+    if (in_the_way && span.object.is_inline) must_move_[place_of(span)] += span.bytes;
+    if (young && !span.object.is_final && !in_the_way) return false;
     if (young || span.bytes >= rules.leave_bytes || is_unreadable(span, rules)) {
       close_run(rules);
       return true;
@@ -59,16 +61,26 @@ bool MergeSurvey::Tally::is_due() const {
   return is_urgent || (due_bytes > 0 && due_bytes >= bytes / kDueOneIn);
 }
 
-std::optional<MergeSurvey::Window> MergeSurvey::window(std::uint64_t pass_bytes) const {
+std::optional<MergeSurvey::Window> MergeSurvey::window(std::uint64_t pass_bytes,
+                                                       std::uint64_t space_bytes) const {
   if (objects_.empty()) return std::nullopt;
   if (!flushes_.is_due() && memory_ < pass_bytes) return std::nullopt;
   std::uint64_t taken = 0;
   for (const auto& [place, memory] : objects_) {
+    if (taken + memory > space_bytes) return Window{place};
     if (taken > 0 && taken + memory > pass_bytes)
       return Window{place, memory_ - taken >= pass_bytes};
     taken += memory;
   }
   return Window{objects_.rbegin()->first.next()};
+}
+
+Position MergeSurvey::inline_end(std::uint64_t bytes) const {
+  for (const auto& [place, size] : must_move_) {
+    if (size > bytes) return place;
+    bytes -= size;
+  }
+  return Position(UINT64_MAX);
 }
 
 std::optional<std::size_t> MergeSurvey::merged_spans_min(const MergeRules& rules) const {

@@ -13,6 +13,7 @@
 // then all runs of at least half that length are.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -23,21 +24,30 @@ namespace weir::engine {
 
 class MergeSurvey {
  public:
-  /// Looks at no more than `spans_max` spans of a partition from `offset` on. Returns where to go
-  /// on, before any other partition.
-  std::optional<Offset> look_at(const state::State& state, const state::PartitionRef& at,
-                                const MergeRules& rules, Offset offset, std::size_t spans_max);
+  /// Counts at most `spans_max` spans of a partition from `offset` on. If it returns an offset, the
+  /// caller continues there before it turns to another partition.
+  std::optional<Offset> add_spans(const state::State& state, const api::PartitionRef& at,
+                                  const MergeRules& rules, Offset offset, std::size_t spans_max);
 
   struct Window {
-    /// Behind the last object that belongs to it.
+    /// The position after the last object of the window.
     Position end;
-    /// What is left fills another one.
+    /// The remaining objects fill another window.
     bool more = false;
   };
-  /// From the oldest object on as many as a pass may hold in memory, but at least one. Nothing if
-  /// it is not worth it.
-  std::optional<Window> window(std::uint64_t pass_bytes) const;
-  /// How many merged spans side by side are worth a merge now. Nothing: none are.
+  /// Chooses the oldest objects, as many as a pass holds in memory but at least one, and never more
+  /// than `space_bytes`. Returns nothing if a merge is not worth it.
+  std::optional<Window> window(std::uint64_t pass_bytes,
+                               std::uint64_t space_bytes = UINT64_MAX) const;
+  /// The position below which at most `bytes` of the inline data lie that must move.
+  Position inline_end(std::uint64_t bytes) const;
+  /// What a round could hold in memory if nothing limited it, about.
+  std::uint64_t memory_wanted() const {
+    return std::max(memory_, merged_.is_due() ? merged_.bytes * 2 : 0);
+  }
+  /// The size of the merged spans that could be merged again.
+  std::uint64_t merged_bytes() const { return merged_.bytes; }
+  /// Returns how many neighbouring merged spans are worth a merge now, or nothing if none are.
   std::optional<std::size_t> merged_spans_min(const MergeRules& rules) const;
   /// Record bytes that this round and later ones should merge.
   std::uint64_t backlog_bytes(std::uint64_t pass_bytes) const;
@@ -47,18 +57,20 @@ class MergeSurvey {
     /// What could be merged, and what of it lies in runs that are long enough.
     std::uint64_t bytes = 0;
     std::uint64_t due_bytes = 0;
-    /// What waits for nobody.
+    /// The merge is due whatever the share of long runs is.
     bool is_urgent = false;
     bool is_due() const;
   };
   void close_run(const MergeRules& rules);
 
-  /// Of flushes, in memory.
+  /// The memory that the small spans of flushes would take, by the position of their object.
   std::map<Position, std::uint64_t> objects_;
+  /// The stored size of the inline data that must move, by the position of its entry.
+  std::map<Position, std::uint64_t> must_move_;
   std::uint64_t memory_ = 0;
   Tally flushes_;
   Tally merged_;
-  /// In the partition at hand.
+  /// The open run of the partition that is being counted.
   RunShape run_;
 };
 

@@ -13,7 +13,7 @@ using state::testing::Cluster;
 using state::testing::plain_span;
 
 constexpr std::uint64_t kMuch = 1u << 20;
-/// Of a span of one record, in memory.
+/// The memory that a span of one record takes.
 constexpr std::uint64_t kSpan = 70 + kMergeSpanBytes;
 
 class MergeSurveyTest : public ::testing::Test {
@@ -36,7 +36,7 @@ class MergeSurveyTest : public ::testing::Test {
     for (std::int32_t p = 0; p < 10; ++p) {
       std::optional<Offset> at = Offset(0);
       while (at)
-        at = found.look_at(cluster_.state(), {topic_, PartitionIndex(p)}, rules_, *at, spans_max);
+        at = found.add_spans(cluster_.state(), {topic_, PartitionIndex(p)}, rules_, *at, spans_max);
     }
     return found;
   }
@@ -73,7 +73,7 @@ TEST_F(MergeSurveyTest, a_long_run_brings_the_flushes_of_all_with_it) {
 }
 
 TEST_F(MergeSurveyTest, a_long_run_among_very_many_bytes_of_others_waits_but_not_for_ever) {
-  // Of the others each has a long record.
+  // Each of the other partitions has a long record.
   for (int p = 1; p < 10; ++p) flush({p}, 1'000);
   for (int i = 0; i < 15; ++i) flush({0});
   EXPECT_FALSE(window().has_value()) << "few of the bytes";

@@ -26,7 +26,7 @@ class MergeTransactionsTest : public testing::ClusterFixture {
     record::BatchBuilder plain({});
     plain.append({.timestamp = WallMillis(1'000), .value = as_bytes("x")});
     Buffer one = std::move(plain).finish().value();
-    ProduceItem item;
+    api::ProduceItem item;
     item.at = at_;
     // As of one plain record, which is what it is to the log.
     item.info = record::validate_batch(one.data(), {}).value();
@@ -52,7 +52,7 @@ class MergeTransactionsTest : public testing::ClusterFixture {
   /// "offset:producer:value", or the marker, of each batch that a reader gets.
   std::vector<std::string> read(EngineNode& a) {
     std::vector<std::string> out;
-    FetchedPartition fetched = fetch("a", a, at_, Offset(0));
+    api::FetchedPartition fetched = fetch("a", a, at_, Offset(0));
     for (const SharedBytes& part : fetched.records.parts()) {
       record::BatchIterator batches(part.view());
       for (auto batch = batches.next(); batch && *batch; batch = batches.next()) {
@@ -73,12 +73,12 @@ class MergeTransactionsTest : public testing::ClusterFixture {
     return out;
   }
 
-  PartitionRef at_;
+  api::PartitionRef at_;
 };
 
 TEST_F(MergeTransactionsTest, data_and_markers_stay_as_they_are_and_in_their_places) {
   EngineNode& a = begin();
-  std::vector<NewTopic> topics{{"t", 1, 1, {{"retention.ms", "-1"}}}};
+  std::vector<api::NewTopic> topics{{"t", 1, 1, {{"retention.ms", "-1"}}}};
   at_ = {get(node("a"), a->create_topics(std::move(topics), soon("a"))).front().id,
          PartitionIndex(0)};
   put_data(a, 7, "kept");

@@ -48,7 +48,7 @@ class OwnershipTest : public testing::ClusterFixture {
     }
     FAIL() << "all hundred lives of b were the same";
   }
-  void fill(EngineNode& a, PartitionRef at, int count) {
+  void fill(EngineNode& a, api::PartitionRef at, int count) {
     for (int i = 0; i < count; ++i) EXPECT_TRUE(produce("a", a, batch_of(at, {"x"})).ok());
   }
   /// Enough of them are a reason for a snapshot.
@@ -62,7 +62,7 @@ class OwnershipTest : public testing::ClusterFixture {
 TEST_F(OwnershipTest, the_grace_of_the_floor_is_not_begun_anew) {
   EngineNode& a = begin("a");
   give(a, "truncation", true);
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   const std::string entry = "log/0/00000000000000000002";
   for (int round = 0; round < 3; ++round) {
     fill(a, at, 30);
@@ -83,7 +83,7 @@ TEST_F(OwnershipTest, the_grace_of_the_floor_is_not_begun_anew) {
 TEST_F(OwnershipTest, the_delay_of_a_deletion_is_not_begun_anew) {
   EngineNode& a = begin("a");
   give(a, "deletion", false);
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   fill(a, at, 1);
   std::string segment;
   a->follower().state().visit_spans(at, Offset(0), [&](const state::SpanInfo& span) {
@@ -105,7 +105,7 @@ TEST_F(OwnershipTest, the_delay_of_a_deletion_is_not_begun_anew) {
 TEST_F(OwnershipTest, a_broker_that_comes_and_goes_does_not_keep_the_others_from_a_snapshot) {
   snapshot_entries_ = 10'000;
   EngineNode& a = begin("a");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   std::uint64_t before = written(a);
   for (int life = 0; life < 12; ++life) {
     give(a, "snapshot", false);
@@ -118,7 +118,7 @@ TEST_F(OwnershipTest, a_broker_that_comes_and_goes_does_not_keep_the_others_from
 TEST_F(OwnershipTest, a_snapshot_after_a_loss_is_written_once) {
   snapshot_entries_ = 10'000;
   EngineNode& a = begin("a");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   give(a, "snapshot", false);
   world_.run_for(kLife);
   // The new b cannot know that there was another before.

@@ -22,7 +22,8 @@ class Plans : public ::testing::Test {
  protected:
   Plans() : topic_(cluster_.add_topic("t", 1)), at_{topic_, PartitionIndex(0)} {}
   void tell(std::int64_t ms) {
-    ASSERT_EQ(cluster_.propose(state::command::AdvanceClock{.wall_ms = ms}).refusal, Refusal::none);
+    ASSERT_EQ(cluster_.propose(state::command::AdvanceClock{.wall_ms = ms}).refusal,
+              api::Refusal::none);
   }
   /// 10 records, 700 bytes.
   void append(std::int64_t max_timestamp_ms) {
@@ -30,7 +31,7 @@ class Plans : public ::testing::Test {
     span.max_timestamp_ms = max_timestamp_ms;
     cluster_.append({span});
   }
-  std::int64_t start(TopicRules rules) {
+  std::int64_t start(api::TopicSettings rules) {
     return retained_start(cluster_.state(), at_, rules).value_or(Offset(-1)).value;
   }
   /// The same as a merge leaves it.
@@ -50,7 +51,7 @@ class Plans : public ::testing::Test {
 
   Cluster cluster_;
   TopicId topic_;
-  state::PartitionRef at_;
+  api::PartitionRef at_;
 };
 
 TEST_F(Plans, retention_by_time_takes_whole_old_spans_from_the_start) {
@@ -99,7 +100,7 @@ TEST_F(Plans, a_broken_clock_empties_nothing) {
 
 TEST_F(Plans, retention_by_bytes_keeps_at_least_those_bytes) {
   for (int i = 0; i < 4; ++i) append(kNow);
-  TopicRules rules{.retention_ms = -1, .retention_bytes = 1'400};
+  api::TopicSettings rules{.retention_ms = -1, .retention_bytes = 1'400};
   EXPECT_EQ(start(rules), 20);
   rules.retention_bytes = 1'401;
   EXPECT_EQ(start(rules), 10);
@@ -156,13 +157,23 @@ TEST_F(Plans, inline_data_below_the_next_floor_moves_however_little_it_is) {
 }
 
 TEST_F(Plans, a_merged_span_covers_little_time_so_that_retention_stays_exact) {
-  for (int hour = 0; hour < 6; ++hour) append_merged(kNow + hour * kHour);
+  const std::int64_t period_begins = kNow - kNow % (3 * kHour);
+  for (int hour = 0; hour < 6; ++hour) append_merged(period_begins + hour * kHour);
   MergeRules rules = merge_rules();
-  rules.extent_ms_max = 2 * kHour;
+  rules.extent_ms_max = 3 * kHour;
   std::vector<MergeRun> found = runs(rules);
   ASSERT_EQ(found.size(), 2u);
   EXPECT_EQ(found[0].end, Offset(30));
   EXPECT_EQ(found[1].end, Offset(60));
+}
+
+TEST_F(Plans, older_records_between_younger_ones_do_not_cut_a_run) {
+  for (int i = 0; i < 8; ++i) append_merged(kNow - i % 2 * 24 * kHour);
+  MergeRules rules = merge_rules();
+  rules.extent_ms_max = kHour;
+  const std::vector<MergeRun> found = runs(rules);
+  ASSERT_EQ(found.size(), 1u);
+  EXPECT_EQ(found[0].spans.size(), 8u);
 }
 
 TEST_F(Plans, nothing_is_rewritten_that_would_not_become_less) {
@@ -188,10 +199,10 @@ TEST(SegmentNames, are_parsed_only_if_they_are_ours) {
   auto writer = state::testing::broker_id(1);
   std::string name = segment_name(Position(7), writer, 12);
   auto is_segment = [](std::string_view text) {
-    return audit::identify(text).kind == audit::ObjectKind::segment;
+    return identify(text).kind == ObjectKind::segment;
   };
-  audit::ObjectIdentity parsed = audit::identify(name);
-  ASSERT_EQ(parsed.kind, audit::ObjectKind::segment);
+  ObjectIdentity parsed = identify(name);
+  ASSERT_EQ(parsed.kind, ObjectKind::segment);
   EXPECT_EQ(parsed.position, Position(7));
   EXPECT_EQ(parsed.writer, writer);
   EXPECT_EQ(parsed.counter, 12u);

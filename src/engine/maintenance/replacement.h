@@ -1,13 +1,14 @@
 // Replacement: regions that take the place of spans, written as one segment and committed.
 //
 // Whoever makes final regions (merge, key compaction) adds runs here, each with the guard of the
-// spans that it replaces; `commit` uploads them as one segment of level 1 and proposes
+// spans that it replaces; they are uploaded as one segment of level 1 and proposed with
 // ReplaceSpans. The fold judges each run alone. A kill in between leaves an orphan.
 #pragma once
 
+#include <optional>
 #include <vector>
 
-#include "engine/jobs/job.h"
+#include "engine/maintenance/job_context.h"
 #include "engine/segment/segment.h"
 #include "state/commands/replace_spans.h"
 
@@ -22,21 +23,31 @@ struct FinalSpan {
 };
 
 struct ReplacementRun {
-  state::PartitionRef at;
+  api::PartitionRef at;
   /// What `State::spans_digest` said of the spans that are replaced.
   Hash128 old_digest;
-  /// Offset below which the partition is clean afterwards; -1: as it was.
+  /// Afterwards the partition is clean below this offset; -1 leaves that as it was.
   Offset compacted_to{-1};
   std::vector<FinalSpan> spans;
+  /// Set if records were left out by these settings; the run is refused when they have changed.
+  std::optional<api::SettingsVersion> judged_by;
 };
 
+struct ReplacementSize {
+  std::size_t runs = 0;
+  std::size_t spans = 0;
+};
+/// Whether so many runs and spans fit into one command. A single run always does.
+bool fits_one_command(ReplacementSize size);
+
 struct ReplacementOutcome {
-  /// Per run, in order.
-  std::vector<Refusal> runs;
+  /// The fold's verdict on each run, in order.
+  std::vector<api::Refusal> runs;
   std::uint64_t segment_bytes = 0;
 };
 
-/// Errors: of the store or the log; then it is not known whether the replacement happened.
+/// Uploads the runs as one segment and commits it. After an error of the store or the log it is
+/// unknown whether they took effect. Fails with out_of_space rather than fill the disk.
 rt::Task<Result<ReplacementOutcome>> commit_replacement(JobContext& context,
                                                         std::vector<ReplacementRun> runs);
 

@@ -83,8 +83,8 @@ class SharedWorkTest : public testing::ClusterFixture {
     EXPECT_TRUE(get(n, a->start(n.loop().now() + 10s)).has_value());
     return a;
   }
-  PartitionRef make_topic(EngineNode& a, const std::string& name, const std::string& policy) {
-    std::vector<NewTopic> topics{
+  api::PartitionRef make_topic(EngineNode& a, const std::string& name, const std::string& policy) {
+    std::vector<api::NewTopic> topics{
         {name,
          1,
          1,
@@ -92,11 +92,11 @@ class SharedWorkTest : public testing::ClusterFixture {
     auto made = get(node("a"), a->create_topics(std::move(topics), soon("a")));
     return {made.front().id, PartitionIndex(0)};
   }
-  ProduceItem keyed(PartitionRef at, const std::string& key, const std::string& value) {
+  api::ProduceItem keyed(api::PartitionRef at, const std::string& key, const std::string& value) {
     record::BatchBuilder builder({});
     builder.append(
         {.timestamp = WallMillis(1'000), .key = as_bytes(key), .value = as_bytes(value)});
-    ProduceItem item;
+    api::ProduceItem item;
     item.at = at;
     item.batch = std::move(builder).finish().value();
     item.info = record::validate_batch(item.batch.view(), {}).value();
@@ -140,7 +140,7 @@ class SharedWorkTest : public testing::ClusterFixture {
 
 TEST_F(SharedWorkTest, two_merges_of_the_same_spans_waste_effort_and_break_nothing) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t", "delete");
+  api::PartitionRef at = make_topic(a, "t", "delete");
   std::vector<std::string> expected;
   for (int i = 0; i < 20; ++i) {
     expected.push_back("v" + std::to_string(i));
@@ -148,8 +148,8 @@ TEST_F(SharedWorkTest, two_merges_of_the_same_spans_waste_effort_and_break_nothi
   }
   Maintenance& maintenance = a->maintenance();
   JobContext other = of_another_broker(a);
-  MergeJob first(maintenance.context(), maintenance.digests());
-  MergeJob second(other, maintenance.digests());
+  MergeJob first(maintenance.context());
+  MergeJob second(other);
   run_twice(first, second);
   world_.run_for(3s);
   run_twice(first, second);
@@ -163,7 +163,7 @@ TEST_F(SharedWorkTest, two_merges_of_the_same_spans_waste_effort_and_break_nothi
 
 TEST_F(SharedWorkTest, two_compactions_of_one_partition_break_nothing) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t", "compact");
+  api::PartitionRef at = make_topic(a, "t", "compact");
   for (int i = 0; i < 20; ++i)
     EXPECT_TRUE(
         produce("a", a, keyed(at, "k" + std::to_string(i % 2), "v" + std::to_string(i))).ok());
@@ -181,7 +181,7 @@ TEST_F(SharedWorkTest, two_compactions_of_one_partition_break_nothing) {
 
 TEST_F(SharedWorkTest, two_deletions_of_the_same_objects_break_nothing) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t", "delete");
+  api::PartitionRef at = make_topic(a, "t", "delete");
   for (int i = 0; i < 5; ++i) EXPECT_TRUE(produce("a", a, batch_of(at, {"x"})).ok());
   DeletionJob second(a->maintenance().context());
   ASSERT_TRUE(get(node("a"), a->delete_records({{at, Offset(-1)}}, soon("a"))).front().ok());
@@ -196,7 +196,7 @@ TEST_F(SharedWorkTest, two_deletions_of_the_same_objects_break_nothing) {
 
 TEST_F(SharedWorkTest, what_the_store_will_not_delete_stays_known_and_is_tried_again) {
   EngineNode& a = begin();
-  PartitionRef at = make_topic(a, "t", "delete");
+  api::PartitionRef at = make_topic(a, "t", "delete");
   for (int i = 0; i < 5; ++i) EXPECT_TRUE(produce("a", a, batch_of(at, {"x"})).ok());
   std::set<std::string> all = segments();
   ASSERT_EQ(all.size(), 5u);
@@ -208,7 +208,7 @@ TEST_F(SharedWorkTest, what_the_store_will_not_delete_stays_known_and_is_tried_a
   EXPECT_GE(counted(a, "weir_segment_deletions_refused_total"), 2u);
   EXPECT_EQ(a.metrics().gauge("weir_segments_awaiting_deletion", "").value(), 2);
   picky_.kept.clear();
-  world_.run_for(5s);
+  world_.run_for(10s);  // The pause between tries is at most as long as the refusals have lasted.
   EXPECT_TRUE(segments().empty());
   EXPECT_EQ(a->follower().state().counts().segments, 0u);
 }

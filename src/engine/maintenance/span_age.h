@@ -1,9 +1,9 @@
 // SpanAge: when the records of a span were written, as far as their age counts. Pure.
 //
 // One rule for retention and for compaction: a span is as old as its greatest timestamp, or as its
-// commit if that is more than a minute earlier, so that a timestamp in the future does not keep it
-// young. The minute is how far clocks of producers and brokers may differ; without it a commit that
-// was timed by a slow clock would age its data.
+// commit if it has none, or one that lies more than a minute in the cluster's future. Timestamps
+// are compared with the present, never with the commit: that may have been timed by a slow clock.
+// From feature level 2 on, a span that is rewritten keeps the date that it had.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +13,15 @@
 
 namespace weir::engine {
 
-/// When it was committed at the latest; nothing if that cannot be told yet.
+/// Returns the latest time at which the span can have been committed, if that is known yet.
 std::optional<std::int64_t> committed_ms(const state::State& state, const state::SpanInfo& span);
 
-/// When it was young for the last time; nothing if that cannot be told yet.
+/// Returns the time from which the span's age counts, if that is known yet.
 std::optional<std::int64_t> written_ms(const state::State& state, const state::SpanInfo& span);
+
+/// What ReplaceSpans says of a span that takes the place of these offsets; -1 if its timestamps
+/// tell its age, or nothing does yet.
+std::int64_t date_to_carry(const state::State& state, const api::PartitionRef& at, Offset base,
+                           Offset end);
 
 }  // namespace weir::engine

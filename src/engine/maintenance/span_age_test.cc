@@ -34,7 +34,7 @@ class SpanAgeTest : public testing::Test {
     return written_ms(cluster_.state(), *last);
   }
   Cluster cluster_;
-  state::PartitionRef at_;
+  api::PartitionRef at_;
 };
 
 TEST_F(SpanAgeTest, is_that_of_the_timestamp_within_a_minute_of_the_commit) {

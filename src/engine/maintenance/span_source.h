@@ -1,54 +1,49 @@
-// SpanSource: reads the bytes of many spans for a merge, with few requests.
+// SpanSource: holds the final batches of many spans for a merge or a compaction.
 //
-// What the cache holds costs none. Spans of one object are read together: the entry of inline spans
-// once, a segment in ranges that run across small gaps. How a region is stored the segment's footer
-// says; it is read with the last range where that is near, and else only if a region does not prove
-// to be what was produced. Every region is verified and copied into memory of its own, stamped with
-// its final offsets, on the pool. A span whose object is gone, because the
-// state has moved on, is simply absent from the result; a damaged one, or one that the store
-// refuses, is reported and absent, so that it stays where it is.
+// What the cache lacks is loaded object by object, a few at a time, at the pace of maintenance. A
+// span whose object is gone, because the state has moved on, is simply absent from the result. One
+// that is damaged, or that the store refuses, is reported and absent, so that it stays where it is.
 #pragma once
 
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
-#include "engine/fetch/cache.h"
-#include "engine/jobs/job.h"
-#include "engine/segment/segment.h"
-#include "rt/scope.h"
+#include "engine/maintenance/job_context.h"
+#include "engine/segment/region_key.h"
+#include "engine/segment/region_loader.h"
+#include "rt/event.h"
 
 namespace weir::engine {
 
 class SpanSource {
  public:
-  explicit SpanSource(JobContext& context) : context_(context), room_(context.loop) {}
+  explicit SpanSource(JobContext& context);
 
-  /// Errors: of the store or log, for which trying again later may help, or a refusal if it seems
-  /// to be of the store as a whole.
+  /// Loads the spans. Fails if the store or the log has trouble that may pass, or if the store
+  /// seems to refuse every object.
   rt::Task<Result<void>> load(const std::vector<state::SpanInfo>& spans);
-  /// The final batches of the span; null if it could not be had.
+  /// Returns the final batches of a span, or null if they could not be loaded.
   const SharedBytes* find(const state::SpanInfo& span) const;
-  std::uint64_t bytes_read() const { return bytes_read_; }
+  std::uint64_t bytes_read() const { return bytes_read_.value(); }
 
  private:
   using Spans = std::vector<state::SpanInfo>;
   rt::Task<void> load_object(Spans spans);
-  rt::Task<Result<void>> load_inline(const Spans& spans);
-  rt::Task<Result<void>> load_ranges(const Spans& spans);
-  rt::Task<Result<std::optional<SegmentView>>> read_footer(state::ObjectRef object);
   void note_failed(const Error& error);
   bool take_cached(const state::SpanInfo& span);
-  void take(const state::SpanInfo& span, Result<SharedBytes> batches);
+  void keep_or_report(const state::SpanInfo& span, Result<SharedBytes> batches);
 
   JobContext& context_;
+  Counter bytes_read_;
+  RegionLoader loader_;
   std::unordered_map<RegionKey, SharedBytes, RegionKeyHash> loaded_;
   std::optional<Error> failure_;
-  /// What a person would have to change, of a single object perhaps.
+  /// The last error that only a person can mend. It may concern a single object.
   std::optional<Error> refusal_;
   std::size_t refusals_ = 0;
-  std::uint64_t bytes_read_ = 0;
   std::size_t in_flight_ = 0;
-  rt::Event room_;
+  rt::Event slot_free_;
 };
 
 }  // namespace weir::engine

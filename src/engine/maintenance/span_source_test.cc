@@ -45,12 +45,12 @@ class SpanSourceTest : public testing::ClusterFixture {
   }
   /// A span with such a value in each of as many new topics, by one flush.
   std::vector<state::SpanInfo> write(const std::vector<std::string>& values,
-                                     const state::ConfigMap& configs = {}) {
-    std::vector<NewTopic> topics;
+                                     const api::ConfigMap& configs = {}) {
+    std::vector<api::NewTopic> topics;
     for (std::size_t i = 0; i < values.size(); ++i)
       topics.push_back({"topic-" + std::to_string(++topics_), 1, 1, configs});
     auto made = get(node("a"), (*engine_)->create_topics(std::move(topics), soon("a")));
-    std::vector<ProduceItem> items;
+    std::vector<api::ProduceItem> items;
     for (std::size_t i = 0; i < values.size(); ++i)
       items.push_back(batch_of({made[i].id, PartitionIndex(0)}, {values[i]}));
     for (const auto& outcome : get(node("a"), (*engine_)->produce(std::move(items), soon("a"))))
@@ -77,7 +77,7 @@ class SpanSourceTest : public testing::ClusterFixture {
   }
 
   /// Requests for a small span that a megabyte of noise keeps from its segment's footer.
-  int load_far_from_the_footer(const state::ConfigMap& configs) {
+  int load_far_from_the_footer(const api::ConfigMap& configs) {
     rt::SeededRandom random(1);
     std::string noise(1u << 20, '\0');
     for (char& each : noise) each = static_cast<char>(random.below(256));

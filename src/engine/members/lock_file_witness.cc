@@ -53,7 +53,7 @@ rt::Task<Result<void>> LockFileWitness::announce(Incarnation self) {
     return own;
   });
   if (!file) co_return with_context(file.error(), "announcing this broker");
-  co_await withdraw();  // Of an earlier incarnation of this process.
+  co_await withdraw();  // An earlier incarnation of this process may have left a file.
   own_ = std::move(*file);
   own_path_ = std::move(path);
   co_return Result<void>{};

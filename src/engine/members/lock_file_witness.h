@@ -3,6 +3,8 @@
 // Every broker process holds an exclusive lock on `{directory}/{incarnation}.lock` from before its
 // registration until it ends; the kernel frees the lock however it ends. A free lock, or a file
 // that a clean stop has removed, proves that the process can never act again.
+//
+// Tests: the simulation in tests/sim, over files.
 #pragma once
 
 #include <memory>
@@ -22,12 +24,12 @@ class LockFileWitness final : public DeathWitness {
 
   rt::Task<Result<void>> announce(Incarnation self) override;
   rt::Task<bool> is_dead(Incarnation other) override;
-  /// After a clean departure: removes the own file.
+  /// Removes this broker's file, once it has left the cluster.
   rt::Task<void> withdraw();
 
  private:
   std::string path_of(Incarnation incarnation) const;
-  /// Null if a peer interfered: try again.
+  /// Locks this broker's file. Returns null if a peer interfered; the caller tries again.
   Result<std::unique_ptr<rt::File>> try_lock_own(const std::string& path) const;
   Result<std::unique_ptr<rt::File>> lock_own(const std::string& path) const;
   Result<bool> look(const std::string& path) const;

@@ -22,7 +22,7 @@ class LostPeerTest : public testing::ClusterFixture {
   void SetUp() override {
     a_ = &start_watched("a");
     b_ = &start_watched("b");
-    first_ = (*b_)->status().incarnation;
+    first_ = (*b_)->proposer().incarnation();
     ASSERT_TRUE(world_.run_while([&] { return (*a_)->catalog().brokers().size() < 2; }, 20s));
     world_.run_for(3s);
   }
@@ -41,7 +41,7 @@ class LostPeerTest : public testing::ClusterFixture {
   }
   Door& door(const std::string& host) { return *doors_.at(host); }
   bool listed(Incarnation broker) {
-    for (const state::BrokerInfo& info : (*a_)->catalog().brokers())
+    for (const api::BrokerInfo& info : (*a_)->catalog().brokers())
       if (info.incarnation == broker) return true;
     return false;
   }
@@ -82,7 +82,7 @@ TEST_F(LostPeerTest, a_broker_whose_address_refuses_for_a_moment_stays) {
 }
 
 TEST_F(LostPeerTest, a_broker_that_writes_stays_though_its_address_refuses) {
-  PartitionRef at{create_topic("b", *b_, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("b", *b_, "t"), PartitionIndex(0)};
   door("b").close();
   for (int i = 0; i < 60; ++i) {
     ASSERT_TRUE(produce("b", *b_, batch_of(at, {"x"})).ok());
@@ -102,7 +102,7 @@ TEST_F(LostPeerTest, an_idle_one_that_was_taken_for_dead_registers_again_once_an
   door("b").close();
   EXPECT_FALSE(b_stays_for(4s));
   world_.run_for(5s);
-  first_ = (*b_)->status().incarnation;
+  first_ = (*b_)->proposer().incarnation();
   ASSERT_TRUE(world_.run_while([&] { return !listed(first_); }, 20s));
   EXPECT_TRUE(b_stays_for(5min)) << "the address of this incarnation was never reached";
 }

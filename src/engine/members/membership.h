@@ -5,10 +5,13 @@
 // session time-out. A peer is expired after its silence, sooner where a witness
 // says that it is gone, or where its address refuses and it wrote nothing for some seconds; so a
 // broker that ends vouches every second. Silence is measured on this broker's own monotonic clock
-// since it folded the last sign, and only after a barrier, so that a store outage does not expire
-// everybody; `ExpireBroker` names the last sign that we folded, so a newer one defeats it
-// (docs/design.md, 12). A broker that finds itself expired (it was paused) registers again as a new
-// incarnation; one that was superseded by a process with the same node id or address stops serving.
+// since it folded the last sign. It begins anew whenever this broker cannot write either, so that
+// an outage of the store expires nobody, and counts only after a barrier; `ExpireBroker` names the
+// last sign that we folded, so a newer one defeats it.
+//
+// A broker that finds itself expired (it was paused) registers again as a new incarnation, and
+// keeps that one until the fold has judged it, however long that takes. One that was superseded by
+// a process with the same node id or address stops serving.
 #pragma once
 
 #include <memory>
@@ -17,6 +20,7 @@
 
 #include "base/log.h"
 #include "engine/log/follower.h"
+#include "engine/log/outcome_wait.h"
 #include "engine/log/proposer.h"
 #include "engine/members/peer_watch.h"
 #include "engine/options.h"
@@ -35,16 +39,16 @@ class DeathWitness {
   virtual rt::Task<bool> is_dead(Incarnation other) = 0;
 };
 
-class Membership final : public FoldListener {
+class Membership {
  public:
   struct Parts {
     rt::Loop& loop;
     rt::Random& random;
     Follower& follower;
     Proposer& proposer;
-    /// May be null.
+    /// Proves the death of other brokers. It may be null.
     DeathWitness* witness;
-    /// May be null.
+    /// Notices when the address of another broker refuses connections. It may be null.
     PeerWatch* peers;
     Logger& logger;
     DecisionRing& decisions;
@@ -63,12 +67,13 @@ class Membership final : public FoldListener {
   void stop();
 
   /// The follower starts anew from a snapshot, which may not know us.
-  void reloaded();
+  void reloaded() { check_own_registration(); }
   bool registered() const { return registered_; }
   std::optional<NodeId> node_id() const { return node_id_; }
+  bool has_witness() const { return parts_.witness != nullptr; }
   bool alone() const { return parts_.follower.state().brokers().size() <= 1; }
 
-  void on_folded(const state::EntryView& entry, const state::Folded& folded) override;
+  void on_folded(const state::EntryView& entry);
 
  private:
   struct Seen {
@@ -76,17 +81,24 @@ class Membership final : public FoldListener {
     MonoTime at;
     /// When an entry that it wrote was folded last.
     MonoTime wrote;
-    bool proposed = false;
+    /// What `vouchers_folded_` was at its last sign.
+    std::uint64_t own_vouchers = 0;
+    std::shared_ptr<OutcomeWait> expiry = nullptr;
   };
+  std::shared_ptr<OutcomeWait> send(Proposal proposal);
+  rt::Task<void> keep_vouching();
+  NodeId note_registered(NodeId node_id);
   Proposal registration() const;
+  void check_own_registration();
   bool superseded() const;
   rt::Task<void> tick();
   Duration vouch_interval() const;
+  bool stalled() const;
   rt::Task<void> expire_lost(MonoTime now);
-  /// Why `broker` should be expired; null: no reason.
-  const char* lost_by(const state::BrokerInfo& broker, MonoTime now) const;
+  /// Returns why `broker` should be expired, or null if it should not.
+  const char* reason_to_expire(const api::BrokerInfo& broker, MonoTime now) const;
   rt::Task<void> register_again();
-  std::string lost_to() const;
+  std::string why_unregistered() const;
 
   Parts parts_;
   const Options& options_;
@@ -95,7 +107,14 @@ class Membership final : public FoldListener {
   bool leaving_ = false;
   bool stopping_ = false;
   bool hastens_ = false;
+  /// Shared with the proposer's queue, where they may outlast any wait.
+  std::shared_ptr<OutcomeWait> registration_;
+  std::shared_ptr<OutcomeWait> voucher_;
+  std::uint64_t vouchers_folded_ = 0;
   MonoTime last_vouch_{};
+  MonoTime last_tick_{};
+  /// When this broker last found itself unable to write: the log stalled, or the process stood.
+  MonoTime last_stall_{};
   std::unordered_map<Incarnation, Seen> seen_;
   rt::Event wake_;
 };

@@ -12,18 +12,17 @@ namespace weir::engine {
 namespace {
 
 constexpr Duration kConnectMax = 1s;
-/// After a connection broke, and between attempts that are refused.
+/// The pauses after a connection broke, and between attempts that are refused.
 constexpr Duration kFirstPause = 100ms;
 constexpr Duration kRefusedPause = 250ms;
-/// Between the first two refusals, and between any later two: a watcher that was paused saw nothing
-/// of what was between.
+/// Refusals count as a series only if they are this close (the first two, and any later two): a
+/// watcher that was paused saw nothing of what happened in between.
 constexpr Duration kFirstRefusalsApartMax = 500ms;
 constexpr Duration kRefusalsApartMax = 2s;
-/// Where nobody was ever reached, nobody answers, connections are closed as soon as they are open,
-/// or refusals do not end.
+/// The pause where a peer was never reached, does not answer, closes at once or refuses for long.
 constexpr Duration kRarePause = 5s;
 constexpr Duration kRefusedOftenMax = 1min;
-/// Who accepts for somebody that it does not reach closes sooner.
+/// A proxy that accepts for a broker which it cannot reach closes sooner than this.
 constexpr Duration kHeldMin = 500ms;
 constexpr int kRefusalsMin = 2;
 
@@ -36,7 +35,7 @@ bool is_loopback(std::string_view host) {
 }
 
 /// Whether what answers at `at`, seen from the broker `self`, can only be the broker that names it.
-bool is_its_own(const state::BrokerEndpoint& at, const state::BrokerInfo& self) {
+bool is_its_own(const api::BrokerEndpoint& at, const api::BrokerInfo& self) {
   if (at.protocol != "plaintext" || means_own_machine(at.host)) return false;
   const auto& ours = self.endpoints;
   if (std::ranges::any_of(
@@ -55,17 +54,17 @@ void PeerWatch::drop(Peer& peer) {
   peer.wake.notify_all();
 }
 
-void PeerWatch::watch(const std::vector<state::BrokerInfo>& brokers, Incarnation self) {
+void PeerWatch::watch(const std::vector<api::BrokerInfo>& brokers, Incarnation self) {
   if (stopping_) return;
   std::erase_if(peers_, [&](const auto& item) {
     bool gone =
-        std::ranges::find(brokers, item.first, &state::BrokerInfo::incarnation) == brokers.end();
+        std::ranges::find(brokers, item.first, &api::BrokerInfo::incarnation) == brokers.end();
     if (gone) drop(*item.second);
     return gone;
   });
-  auto own = std::ranges::find(brokers, self, &state::BrokerInfo::incarnation);
+  auto own = std::ranges::find(brokers, self, &api::BrokerInfo::incarnation);
   if (own == brokers.end()) return;
-  for (const state::BrokerInfo& broker : brokers) {
+  for (const api::BrokerInfo& broker : brokers) {
     if (broker.incarnation == self || broker.shared_identity) continue;
     if (peers_.contains(broker.incarnation) || peers_.size() >= kWatchedPeersMax) continue;
     auto at = std::ranges::find_if(

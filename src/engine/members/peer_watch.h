@@ -4,7 +4,7 @@
 // would keep its clients for the whole session time-out. But the kernel of its machine knows at
 // once. So a connection without traffic is held to each other broker's advertised address. When it
 // breaks and the address then refuses twice within half a second, and goes on to refuse, no process
-// listens there any more (docs/design.md, 12).
+// listens there any more.
 //
 // That is no proof: a listener may be closed, a proxy gone, a firewall new. So Membership asks for
 // silence in the log as well, and a wrong guess costs its victim a new registration and nothing
@@ -24,9 +24,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include "api/catalog.h"
 #include "rt/scope.h"
 #include "rt/stream.h"
-#include "state/catalog.h"
 
 namespace weir::engine {
 
@@ -35,12 +35,12 @@ class PeerWatch {
   PeerWatch(rt::Loop& loop, rt::Network& network) : loop_(loop), network_(network), scope_(loop) {}
 
   /// From now on these brokers are watched, but for `self`, and no others.
-  void watch(const std::vector<state::BrokerInfo>& brokers, Incarnation self);
-  /// A connection to it lasted and broke, and every attempt since this moment was refused, two or
-  /// more of them and one just now.
+  void watch(const std::vector<api::BrokerInfo>& brokers, Incarnation self);
+  /// Returns since when the broker's address refuses. That takes a connection that lasted and
+  /// broke, and then only refusals: at least two, and one just now.
   std::optional<MonoTime> refuses_since(Incarnation broker) const;
 
-  /// Forgets all of them, and takes no more.
+  /// Forgets all brokers, and ignores later calls of `watch`.
   void stop();
   rt::Task<void> join() { return scope_.join(); }
 
@@ -48,7 +48,7 @@ class PeerWatch {
   struct Peer {
     Peer(rt::Loop& loop, rt::Endpoint address) : at(std::move(address)), wake(loop) {}
     rt::Endpoint at;
-    /// Not while it connects.
+    /// The stream is null while a connection is being made.
     std::unique_ptr<rt::Stream> stream;
     /// A connection lasted.
     bool reached = false;

@@ -19,8 +19,8 @@ class PeerWatchTest : public testing::ClusterFixture {
     rt::sim::SimNode& node = world_.start_node({.host = host});
     return node.make<Door>(node);
   }
-  state::BrokerInfo broker(const std::string& host, bool shared_identity = false) {
-    state::BrokerInfo info;
+  api::BrokerInfo broker(const std::string& host, bool shared_identity = false) {
+    api::BrokerInfo info;
     info.incarnation = id_of(host);
     info.shared_identity = shared_identity;
     info.endpoints.push_back({"PLAINTEXT", "plaintext", host, Door::kPort});
@@ -35,7 +35,7 @@ class PeerWatchTest : public testing::ClusterFixture {
   bool refuses(const std::string& host) const {
     return watch_.refuses_since(id_of(host)).has_value();
   }
-  void start_watch(std::vector<state::BrokerInfo> brokers) {
+  void start_watch(std::vector<api::BrokerInfo> brokers) {
     brokers.push_back(broker("self"));
     watch_.watch(brokers, id_of("self"));
     world_.run_for(2s);
@@ -148,9 +148,9 @@ TEST_F(PeerWatchTest, one_shared_address_is_not_watched) {
 TEST_F(PeerWatchTest, what_listens_in_front_of_a_broker_is_not_watched) {
   Door& proxy = listening("proxy");
   Door& a = listening("a");
-  state::BrokerInfo behind = broker("proxy");
+  api::BrokerInfo behind = broker("proxy");
   behind.endpoints.front().protocol = "ssl";
-  state::BrokerInfo both = broker("a");
+  api::BrokerInfo both = broker("a");
   both.endpoints.insert(both.endpoints.begin(), behind.endpoints.front());
   start_watch({behind, both});
   EXPECT_EQ(proxy.accepted(), 0);

@@ -1,57 +1,28 @@
-// Batcher: gathers batches of all partitions into flushes, uploads them, and commits them.
+// Batcher: gathers batches of all partitions into flushes.
 //
 // A flush closes when its window ends: at once when nothing is under way, else when the flush
 // before it is done or the longest window is over. Where requests cost money, windows last between
 // the shortest and the longest, as the request budget says (request_pacer.h), whatever is under
-// way. Small flushes travel inside the log entry;
-// larger ones become segments that upload in parallel. Commands are proposed in the order of the
-// flushes, whatever order the uploads end in, so batches of one producer and partition keep their
-// order. A command names a segment only after the store confirmed its upload.
+// way. Small flushes travel inside the log entry; larger ones become segments. flush_queue.h takes
+// them from there.
+//
+// Tested in engine/cluster_engine_test.cc and engine/request_cost_test.cc.
 #pragma once
 
-#include <deque>
-#include <memory>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
-#include "engine/fetch/cache.h"
-#include "engine/log/proposer.h"
-#include "engine/log/request_pacer.h"
-#include "engine/maintenance/topic_rules.h"
 #include "engine/options.h"
-#include "engine/produce/flush_plan.h"
-#include "objstore/object_store.h"
-#include "rt/scope.h"
-#include "rt/workers.h"
+#include "engine/produce/flush_queue.h"
 
 namespace weir::engine {
 
-/// Where batches go that the fold refused: they may be duplicates, or ahead of their predecessors.
-class RefusedBatches {
- public:
-  virtual ~RefusedBatches() = default;
-  virtual void examine(QueuedBatch batch, Refusal refusal) = 0;
-};
-
 class Batcher {
  public:
-  struct Parts {
-    rt::Loop& loop;
-    objstore::ObjectStore& store;
-    Follower& follower;
-    Proposer& proposer;
-    RequestPacer& pacer;
-    Cache& cache;
-    const TopicConfigs& configs;
-    /// May be null: compression happens on the loop then.
-    rt::Workers* workers;
-    Logger& logger;
-    Metrics& metrics;
-    DecisionRing& decisions;
-  };
+  using Parts = FlushParts;
   Batcher(Parts parts, const Options& options);
-  void set_refused(RefusedBatches* refused) { refused_ = refused; }
+  void set_refused(RefusedBatches* refused) { flushes_.set_refused(refused); }
+  /// Call this right after each fold, and after a reload.
+  void state_changed() { flushes_.state_changed(); }
 
   /// Queues a batch; its call is told when it is committed, refused or failed.
   void add(QueuedBatch batch);
@@ -60,47 +31,28 @@ class Batcher {
   /// `give_up`.
   void stop(MonoTime give_up);
   std::size_t queued() const { return queue_.size(); }
-  /// Why the store has taken no segments lately, if so.
-  std::string trouble() const;
+  /// Counts the bytes of all batches that are not committed yet.
+  std::size_t bytes() const { return queued_bytes_ + flushes_.bytes(); }
+  /// Says why the store has taken no segments lately. The text is empty if all is well.
+  std::string trouble() const { return flushes_.trouble(); }
 
  private:
-  struct Flight;
-  class Commit;
-  bool window_over() const;
   std::optional<MonoTime> window_end() const;
   std::size_t inline_bytes_max() const;
-  rt::Task<void> fly(std::shared_ptr<Flight> flight);
-  rt::Task<void> upload(std::shared_ptr<Flight> flight, std::size_t object);
-  Proposal segment_proposal(Flight& flight, std::size_t object) const;
-  Proposal inline_proposal(const PlannedObject& object) const;
-  BytesChain encode_object(const PlannedObject& object) const;
-  void commit(Flight& flight, std::size_t object);
-  void committed(PlannedObject object, const state::EntryView& entry,
-                 const state::CommandOutcome& outcome);
-  void settle_span(PlannedSpan span, const state::ItemOutcome& outcome);
+  void flush();
 
   Parts parts_;
   const Options& options_;
-  RefusedBatches* refused_ = nullptr;
   std::vector<QueuedBatch> queue_;
   std::size_t queued_bytes_ = 0;
   MonoTime first_arrival_{};
-  std::size_t flights_ = 0;
-  std::uint64_t next_flight_ = 0;
-  std::uint64_t turn_ = 0;
   bool stopping_ = false;
-  StoreTrouble upload_trouble_;
   MonoTime give_up_{};
   rt::Event changed_;
-  rt::Event turn_changed_;
-  rt::Scope scope_;
+  FlushQueue flushes_;
   Counter& flushes_inline_;
   Counter& flushes_segments_;
-  Counter& flush_bytes_;
-  Counter& spans_;
   Histogram& buffered_seconds_;
-  Histogram& uploaded_seconds_;
-  Histogram& committed_seconds_;
 };
 
 }  // namespace weir::engine

@@ -44,7 +44,7 @@ class CompressionTest : public testing::ClusterFixture {
 
 TEST_F(CompressionTest, a_region_is_stored_compressed_and_read_as_produced) {
   EngineNode& a = start_writer();
-  PartitionRef at{create(a), PartitionIndex(0)};
+  api::PartitionRef at{create(a), PartitionIndex(0)};
   ASSERT_TRUE(produce("a", a, batch_of(at, {value(1), value(2)})).ok());
   SegmentView view = view_of(segment());
   ASSERT_EQ(view.regions.size(), 1u);
@@ -60,7 +60,7 @@ TEST_F(CompressionTest, a_region_is_stored_compressed_and_read_as_produced) {
 
 TEST_F(CompressionTest, topics_without_the_setting_and_compressed_batches_stay_as_they_are) {
   EngineNode& a = start_writer();
-  PartitionRef at{create_topic("a", a, "plain"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "plain"), PartitionIndex(0)};
   ASSERT_TRUE(produce("a", a, batch_of(at, {value(1)})).ok());
   EXPECT_EQ(view_of(segment()).regions[0].transform, RegionTransform::none);
 }
@@ -91,7 +91,7 @@ TEST_F(CompressionTest, merges_keep_the_compression_and_the_records) {
 TEST_F(CompressionTest, a_damaged_region_is_corrupt_and_named_and_the_audit_finds_it) {
   EngineNode& a = start_writer();
   TopicId topic = create(a);
-  PartitionRef at{topic, PartitionIndex(0)};
+  api::PartitionRef at{topic, PartitionIndex(0)};
   ASSERT_TRUE(produce("a", a, batch_of(at, {value(1)})).ok());
   std::string name = segment();
   SegmentRegion region = view_of(name).regions[0];
@@ -99,25 +99,25 @@ TEST_F(CompressionTest, a_damaged_region_is_corrupt_and_named_and_the_audit_find
   bytes.mutable_view()[region.first_byte + region.stored_bytes / 2] ^= std::byte{1};
   ASSERT_TRUE(get(node("a"), store_.put(name, bytes)).has_value());
   EngineNode& b = start("b");
-  FetchedPartition got = fetch("b", b, at, Offset(0));
+  api::FetchedPartition got = fetch("b", b, at, Offset(0));
   ASSERT_TRUE(got.failure.has_value());
   EXPECT_EQ(got.failure->code, ErrorCode::corrupt) << got.failure->message;
   audit::Findings findings;
   audit::CheckCounts counts;
-  audit::check_segment(name, bytes.view(), {a->follower().state(), nullptr}, findings, counts);
+  audit::check_segment(name, bytes, {a->follower().state(), nullptr}, findings, counts);
   ASSERT_EQ(findings.size(), 1u);
   EXPECT_EQ(findings[0].kind, audit::FindingKind::damaged_region);
 }
 
 TEST_F(CompressionTest, the_audit_reads_through_the_compression) {
   EngineNode& a = start_writer();
-  PartitionRef at{create(a), PartitionIndex(0)};
+  api::PartitionRef at{create(a), PartitionIndex(0)};
   ASSERT_TRUE(produce("a", a, batch_of(at, {value(1)})).ok());
   std::string name = segment();
   SharedBytes good = *get(node("a"), store_.get(name));
   audit::Findings findings;
   audit::CheckCounts counts;
-  audit::check_segment(name, good.view(), {a->follower().state(), nullptr}, findings, counts);
+  audit::check_segment(name, good, {a->follower().state(), nullptr}, findings, counts);
   EXPECT_TRUE(findings.empty());
   // A frame that is whole, with other records than the footer says, is noticed behind it.
   SegmentView view = decode_segment(good.view()).value();
@@ -127,7 +127,7 @@ TEST_F(CompressionTest, the_audit_reads_through_the_compression) {
   region.stored_bytes = static_cast<std::uint32_t>(other.size());
   region.crc32c = codec::crc32c(other.view());
   SharedBytes forged = encode_segment(view.header, {region}, BytesChain(other)).flatten();
-  audit::check_segment(name, forged.view(), {a->follower().state(), nullptr}, findings, counts);
+  audit::check_segment(name, forged, {a->follower().state(), nullptr}, findings, counts);
   EXPECT_FALSE(findings.empty());
 }
 

@@ -30,7 +30,7 @@ rt::Task<void> compress_object(rt::Loop& loop, rt::Workers* workers, Compression
   for (PlannedSpan& planned : object.spans)
     if (wishes.of(planned.span.at.topic)) spans.push_back({&planned, {}});
   if (spans.empty()) co_return;
-  co_await off_loop(loop, workers, [&] { return compress_all(spans); });
+  co_await rt::off_loop(loop, workers, [&] { return compress_all(spans); });
   for (ToCompress& each : spans) {
     if (!each.result) continue;
     each.span->span.bytes = narrow<std::uint32_t>(each.result->size());

@@ -28,7 +28,8 @@ PlannedSpan span_of(const QueuedBatch& batch) {
   PlannedSpan planned;
   planned.span.at = batch.item.at;
   if (info.idempotent())
-    planned.span.run = state::ProducerRun{info.producer, info.epoch, info.base_sequence};
+    planned.span.run =
+        state::ProducerRun{info.producer, info.epoch, info.base_sequence, batch.resumes};
   return planned;
 }
 

@@ -17,15 +17,15 @@ namespace weir::engine {
 struct PlannedSpan {
   state::NewSpan span;
   std::vector<QueuedBatch> batches;
-  /// What is stored in place of the batches, if they were compressed for storage; `span.bytes` is
-  /// its length then.
+  /// If the batches were compressed for storage, these bytes are stored in their place, and
+  /// `span.bytes` is their length.
   std::optional<SharedBytes> compressed = std::nullopt;
 };
 
-/// What one AppendSpans command holds.
+/// An object holds the spans of one AppendSpans command.
 struct PlannedObject {
   std::vector<PlannedSpan> spans;
-  /// As they were produced.
+  /// The size counts the batches as they were produced, before any compression for storage.
   std::size_t bytes = 0;
 };
 
@@ -43,7 +43,7 @@ struct FlushPlan {
 
 FlushPlan plan_flush(std::vector<QueuedBatch> batches, const FlushLimits& limits);
 
-/// The sequence that follows `records` records from `first`: 2^31-1 is followed by 0.
+/// Returns the sequence that follows `records` records from `first`: 2^31-1 is followed by 0.
 std::int32_t sequence_after(std::int32_t first, std::int32_t records);
 
 }  // namespace weir::engine

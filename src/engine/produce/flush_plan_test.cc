@@ -5,14 +5,14 @@
 namespace weir::engine {
 namespace {
 
-PartitionRef partition(std::uint8_t topic, std::int32_t index) {
-  PartitionRef at;
+api::PartitionRef partition(std::uint8_t topic, std::int32_t index) {
+  api::PartitionRef at;
   at.topic.bytes[0] = topic;
   at.partition = PartitionIndex(index);
   return at;
 }
 
-QueuedBatch batch(PartitionRef at, std::uint32_t bytes, std::int64_t producer = -1,
+QueuedBatch batch(api::PartitionRef at, std::uint32_t bytes, std::int64_t producer = -1,
                   std::int32_t sequence = -1) {
   QueuedBatch out;
   out.item.at = at;
@@ -47,7 +47,7 @@ TEST(FlushPlan, groups_by_partition_in_the_order_of_arrival) {
 }
 
 TEST(FlushPlan, a_run_joins_only_consecutive_sequences_of_one_producer) {
-  PartitionRef at = partition(1, 0);
+  api::PartitionRef at = partition(1, 0);
   FlushPlan p = plan({batch(at, 1, 7, 0), batch(at, 1, 7, 10), batch(at, 1, 7, 30),
                       batch(at, 1, 8, 40), batch(at, 1)});
   ASSERT_EQ(p.objects[0].spans.size(), 4u);
@@ -62,7 +62,7 @@ TEST(FlushPlan, sequences_go_on_at_zero_after_the_greatest) {
   EXPECT_EQ(sequence_after(INT32_MAX, 1), 0);
   EXPECT_EQ(sequence_after(INT32_MAX - 9, 10), 0);
   EXPECT_EQ(sequence_after(0, 10), 10);
-  PartitionRef at = partition(1, 0);
+  api::PartitionRef at = partition(1, 0);
   EXPECT_EQ(plan({batch(at, 1, 7, INT32_MAX - 9), batch(at, 1, 7, 0)}).objects[0].spans.size(), 1u);
 }
 

@@ -6,11 +6,26 @@
 
 namespace weir::engine {
 
+namespace {
+
+/// This is the default request time-out of clients.
+constexpr Duration kLeadersSettleAfter = 30s;
+constexpr Duration kAheadLongWaitMax = kLeadersSettleAfter / 2;
+
+/// Where sequences wrap this errs, which only shortens a wait.
+bool precedes(const QueuedBatch& first, const QueuedBatch& second) {
+  return first.item.info.producer == second.item.info.producer &&
+         first.item.info.base_sequence < second.item.info.base_sequence;
+}
+
+/// Returns the run that an idempotent batch makes by itself.
 state::ProducerRun run_of(const record::BatchInfo& info) {
   return {info.producer, info.epoch, info.base_sequence};
 }
 
-Sequences::Sequences(rt::Loop& loop, Follower& follower, Batcher& batcher, Metrics& metrics)
+}  // namespace
+
+HeldBatches::HeldBatches(rt::Loop& loop, Follower& follower, Batcher& batcher, Metrics& metrics)
     : loop_(loop),
       follower_(follower),
       batcher_(batcher),
@@ -19,7 +34,7 @@ Sequences::Sequences(rt::Loop& loop, Follower& follower, Batcher& batcher, Metri
       waited_(metrics.counter("weir_produce_ahead_total",
                               "Batches that waited for an earlier sequence")) {}
 
-bool Sequences::settle(QueuedBatch& batch) {
+bool HeldBatches::try_release(QueuedBatch& batch) {
   if (!batch.item.info.idempotent()) {
     batcher_.add(std::move(batch));
     return true;
@@ -27,17 +42,17 @@ bool Sequences::settle(QueuedBatch& batch) {
   const record::BatchInfo& info = batch.item.info;
   state::ItemOutcome now = follower_.state().check_run(batch.item.at, run_of(info), info.records);
   switch (now.refusal) {
-    case Refusal::none: batcher_.add(std::move(batch)); return true;
-    case Refusal::duplicate:
-    case Refusal::duplicate_forgotten: {
-      ProduceOutcome done;
-      done.base_offset = now.refusal == Refusal::duplicate ? Offset(now.value) : Offset(-1);
+    case api::Refusal::none: offer_again(std::move(batch)); return true;
+    case api::Refusal::duplicate:
+    case api::Refusal::duplicate_forgotten: {
+      api::ProduceOutcome done;
+      done.base_offset = now.refusal == api::Refusal::duplicate ? Offset(now.value) : Offset(-1);
       batch.finish(std::move(done));
       return true;
     }
-    case Refusal::out_of_order_sequence: return false;
-    // Of a new producer the first batch may still be on its way.
-    case Refusal::unknown_producer:
+    case api::Refusal::out_of_order_sequence: return false;
+    // The first batch of a new producer may still be on its way.
+    case api::Refusal::unknown_producer:
       if (info.base_sequence > 0) return false;
       refuse_after_barrier(std::move(batch));
       return true;
@@ -45,51 +60,79 @@ bool Sequences::settle(QueuedBatch& batch) {
   }
 }
 
-void Sequences::examine(QueuedBatch batch, Refusal refusal) {
-  if (refusal == Refusal::unknown_topic || refusal == Refusal::unknown_partition ||
-      refusal == Refusal::malformed) {
+void HeldBatches::examine(QueuedBatch batch, api::Refusal refusal) {
+  if (refusal == api::Refusal::unknown_topic || refusal == api::Refusal::unknown_partition ||
+      refusal == api::Refusal::malformed) {
     // The fold itself has said so: that is the newest state there is.
     batch.refuse(refusal);
     return;
   }
-  if (settle(batch)) return;
+  batch.resumes = false;
+  if (try_release(batch)) return;
   if (stopping_ || waiting_ >= kAheadBatchesMax) {
     refuse_after_barrier(std::move(batch));
     return;
   }
+  wait(std::move(batch));
+}
+
+void HeldBatches::wait(QueuedBatch batch) {
   waited_.add();
   ++waiting_;
-  // Half of the time that is left, so that a refusal, which needs a barrier, is said in time: a
-  // client that is told only of a time-out repeats the same batch.
+  // A batch waits at most half of the time that is left, so that a refusal, which needs a barrier,
+  // is said in time: a client that is told only of a time-out repeats the same batch.
   Duration left = std::max(batch.call->deadline - loop_.now(), Duration(0));
-  MonoTime give_up = loop_.now() + std::min(left / 2, kAheadWaitMax);
-  PartitionRef at = batch.item.at;
-  ahead_[at].push_back({std::move(batch), give_up});
+  const MonoTime now = loop_.now();
+  const MonoTime latest = now + std::min(left / 2, kAheadLongWaitMax);
+  watch_leaders();
+  const MonoTime give_up = std::min(latest, std::max(now + kAheadWaitMax, leaders_settled_));
+  // Batches wait in the order of their sequences, and none gives up before an earlier one.
+  std::vector<Ahead>& waiting = ahead_[batch.item.at];
+  auto follows = [&](const Ahead& other) { return precedes(batch, other.batch); };
+  const auto place = std::ranges::find_if(waiting, follows);
+  const MonoTime until = place == waiting.end() ? give_up : std::min(give_up, place->give_up);
+  waiting.insert(place, {std::move(batch), until, latest});
   changed_.notify_all();
 }
 
-void Sequences::look_again(std::vector<Ahead>& waiting) {
+void HeldBatches::offer_again(QueuedBatch batch) {
+  if (auto found = ahead_.find(batch.item.at); found != ahead_.end())
+    for (Ahead& other : found->second)
+      if (precedes(batch, other.batch)) other.give_up = other.latest;
+  batcher_.add(std::move(batch));
+}
+
+void HeldBatches::watch_leaders() {
+  const state::State& state = follower_.state();
+  if (state.placement_epoch() == placement_epoch_) return;
+  placement_epoch_ = state.placement_epoch();
+  if (state.brokers().size() > 1) leaders_settled_ = loop_.now() + kLeadersSettleAfter;
+}
+
+void HeldBatches::release_ready(std::vector<Ahead>& waiting) {
   std::size_t before = waiting.size();
-  std::erase_if(waiting, [this](Ahead& ahead) { return settle(ahead.batch); });
+  std::erase_if(waiting, [this](Ahead& ahead) { return try_release(ahead.batch); });
   waiting_ -= before - waiting.size();
 }
 
-void Sequences::on_changed(const std::vector<PartitionRef>& changed) {
+void HeldBatches::on_changed(const std::vector<api::PartitionRef>& changed) {
+  watch_leaders();
   if (ahead_.empty()) return;
-  for (const PartitionRef& at : changed) {
+  for (const api::PartitionRef& at : changed) {
     auto found = ahead_.find(at);
     if (found == ahead_.end()) continue;
-    look_again(found->second);
+    release_ready(found->second);
     if (found->second.empty()) ahead_.erase(found);
   }
 }
 
-void Sequences::on_all_changed() {
-  for (auto& item : ahead_) look_again(item.second);
+void HeldBatches::on_all_changed() {
+  watch_leaders();
+  for (auto& item : ahead_) release_ready(item.second);
   std::erase_if(ahead_, [](const auto& item) { return item.second.empty(); });
 }
 
-rt::Task<void> Sequences::run() {
+rt::Task<void> HeldBatches::run() {
   while (!stopping_) {
     if (ahead_.empty()) {
       co_await changed_.wait();  // Notified by `examine` and `stop`.
@@ -97,8 +140,13 @@ rt::Task<void> Sequences::run() {
     }
     MonoTime now = loop_.now();
     for (auto& [at, waiting] : ahead_) {
-      for (Ahead& ahead : waiting)
-        if (ahead.give_up <= now) refuse_after_barrier(std::move(ahead.batch));
+      for (Ahead& ahead : waiting) {
+        if (ahead.give_up > now) continue;
+        // Nothing is skipped for a client that has gone, and may be repeating the predecessor.
+        ahead.batch.resumes =
+            now < ahead.batch.call->deadline && follower_.state().level() >= state::kLevel2;
+        refuse_after_barrier(std::move(ahead.batch));
+      }
       std::size_t before = waiting.size();
       std::erase_if(waiting, [now](const Ahead& ahead) { return ahead.give_up <= now; });
       waiting_ -= before - waiting.size();
@@ -113,36 +161,41 @@ rt::Task<void> Sequences::run() {
   co_await scope_.join();
 }
 
-void Sequences::refuse_after_barrier(QueuedBatch batch) { scope_.spawn(refuse(std::move(batch))); }
+void HeldBatches::refuse_after_barrier(QueuedBatch batch) {
+  scope_.spawn(refuse(std::move(batch)));
+}
 
-rt::Task<void> Sequences::refuse(QueuedBatch batch) {
+rt::Task<void> HeldBatches::refuse(QueuedBatch batch) {
   auto proved = co_await follower_.barrier(std::max(batch.call->deadline, loop_.now() + 1s));
   if (!proved) {
     batch.fail(proved.error());
     co_return;
   }
   const record::BatchInfo& info = batch.item.info;
-  std::optional<state::PartitionInfo> at = follower_.state().partition(batch.item.at);
+  std::optional<api::PartitionInfo> at = follower_.state().partition(batch.item.at);
   if (!at) {
-    batch.refuse(Refusal::unknown_partition);
+    batch.refuse(api::Refusal::unknown_partition);
     co_return;
   }
-  state::ItemOutcome now = follower_.state().check_run(batch.item.at, run_of(info), info.records);
-  if (now.refusal == Refusal::none && !stopping_) {
-    batcher_.add(std::move(batch));
+  state::ProducerRun run = run_of(info);
+  run.resumes = batch.resumes;
+  state::ItemOutcome now = follower_.state().check_run(batch.item.at, run, info.records);
+  if (now.refusal == api::Refusal::none && !stopping_) {
+    offer_again(std::move(batch));
     co_return;
   }
-  ProduceOutcome outcome;
+  api::ProduceOutcome outcome;
   outcome.log_start = at->start;
-  if (now.refusal == Refusal::duplicate) {
+  if (now.refusal == api::Refusal::duplicate) {
     outcome.base_offset = Offset(now.value);
-  } else if (now.refusal != Refusal::duplicate_forgotten) {
-    outcome.refusal = now.refusal == Refusal::none ? Refusal::out_of_order_sequence : now.refusal;
+  } else if (now.refusal != api::Refusal::duplicate_forgotten) {
+    outcome.refusal =
+        now.refusal == api::Refusal::none ? api::Refusal::out_of_order_sequence : now.refusal;
   }
   batch.finish(std::move(outcome));
 }
 
-void Sequences::stop() {
+void HeldBatches::stop() {
   stopping_ = true;
   changed_.notify_all();
 }

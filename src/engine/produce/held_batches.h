@@ -1,11 +1,15 @@
-// Sequences: what becomes of idempotent batches that the fold refused.
+// HeldBatches: what becomes of idempotent batches that the fold refused.
 //
 // A refused run is looked at batch by batch: duplicates are answered with their original offset,
 // what would be accepted now is offered again, and a batch ahead of its sequence waits for its
 // predecessor, which may still be on its way at another broker (clients send new batches to a new
 // leader while older ones are in flight); so does one of a producer that is not known, unless it
-// begins at sequence 0. Only after that, and after a barrier, is a refusal said
-// (docs/design.md, 7, promise 4).
+// begins at sequence 0. Only after that, and after a barrier, is the batch refused, or offered as
+// one that resumes (state/producers/admission.h).
+//
+// A client whose earlier batch has failed repeats it only when it has this answer, so the wait is
+// short. It lasts as long as the request allows where the predecessor is probably under way: this
+// broker has offered it again, or leaders have just moved.
 #pragma once
 
 #include <unordered_map>
@@ -18,13 +22,13 @@
 
 namespace weir::engine {
 
-class Sequences final : public RefusedBatches {
+class HeldBatches final : public RefusedBatches {
  public:
-  Sequences(rt::Loop& loop, Follower& follower, Batcher& batcher, Metrics& metrics);
+  HeldBatches(rt::Loop& loop, Follower& follower, Batcher& batcher, Metrics& metrics);
 
-  void examine(QueuedBatch batch, Refusal refusal) override;
-  /// Looks again at what waits for these partitions.
-  void on_changed(const std::vector<PartitionRef>& changed);
+  void examine(QueuedBatch batch, api::Refusal refusal) override;
+  /// Checks again the batches that wait on these partitions.
+  void on_changed(const std::vector<api::PartitionRef>& changed);
   void on_all_changed();
   /// Gives up on what has waited too long, until stopped.
   rt::Task<void> run();
@@ -34,25 +38,30 @@ class Sequences final : public RefusedBatches {
   struct Ahead {
     QueuedBatch batch;
     MonoTime give_up;
+    /// `give_up` may be put off until this time.
+    MonoTime latest;
   };
-  /// False if the batch still has to wait.
-  bool settle(QueuedBatch& batch);
-  void look_again(std::vector<Ahead>& waiting);
+  /// Answers, refuses or offers the batch again. Returns false if it still has to wait.
+  bool try_release(QueuedBatch& batch);
+  void wait(QueuedBatch batch);
+  void offer_again(QueuedBatch batch);
+  void watch_leaders();
+  void release_ready(std::vector<Ahead>& waiting);
   void refuse_after_barrier(QueuedBatch batch);
   rt::Task<void> refuse(QueuedBatch batch);
 
   rt::Loop& loop_;
   Follower& follower_;
   Batcher& batcher_;
-  std::unordered_map<PartitionRef, std::vector<Ahead>, PartitionHash> ahead_;
+  std::unordered_map<api::PartitionRef, std::vector<Ahead>, api::PartitionHash> ahead_;
   std::size_t waiting_ = 0;
   bool stopping_ = false;
+  LeaderEpoch placement_epoch_;
+  /// Until then clients may have batches under way at a former leader.
+  MonoTime leaders_settled_{};
   rt::Event changed_;
   rt::Scope scope_;
   Counter& waited_;
 };
-
-/// The run that a batch alone makes. Requires an idempotent batch.
-state::ProducerRun run_of(const record::BatchInfo& info);
 
 }  // namespace weir::engine

@@ -1,4 +1,6 @@
 // ProduceCall: one produce request on its way through the engine, and the batches it consists of.
+//
+// Tested in engine/cluster_engine_test.cc.
 #pragma once
 
 #include <memory>
@@ -9,12 +11,13 @@
 
 namespace weir::engine {
 
-/// Shared between the coroutine that waits for the answer and the batches on their way, because a
-/// batch goes on after its request's deadline has passed (it may still land, as in Kafka).
+/// A call is shared between the coroutine that waits for the answer and the batches on their way,
+/// because a batch goes on after its request's deadline has passed (it may still land, as in
+/// Kafka).
 struct ProduceCall {
   ProduceCall(rt::Loop& loop, std::size_t items, MonoTime d)
       : outcomes(items), open(items), deadline(d), done(loop) {}
-  std::vector<ProduceOutcome> outcomes;
+  std::vector<api::ProduceOutcome> outcomes;
   std::size_t open;
   MonoTime deadline;
   rt::Event done;
@@ -22,23 +25,25 @@ struct ProduceCall {
 
 /// One batch on its way.
 struct QueuedBatch {
-  ProduceItem item;
+  api::ProduceItem item;
   std::shared_ptr<ProduceCall> call;
   std::size_t index = 0;
+  /// The batch has waited in vain for an earlier batch; see state::ProducerRun.
+  bool resumes = false;
 
-  void finish(ProduceOutcome outcome) const {
+  void finish(api::ProduceOutcome outcome) const {
     if (call->open == 0) return;
     outcome.settled = true;
     call->outcomes[index] = std::move(outcome);
     if (--call->open == 0) call->done.notify_all();
   }
   void fail(Error error) const {
-    ProduceOutcome outcome;
+    api::ProduceOutcome outcome;
     outcome.failure = std::move(error);
     finish(std::move(outcome));
   }
-  void refuse(Refusal refusal, Offset log_start = Offset(-1)) const {
-    ProduceOutcome outcome;
+  void refuse(api::Refusal refusal, Offset log_start = Offset(-1)) const {
+    api::ProduceOutcome outcome;
     outcome.refusal = refusal;
     outcome.log_start = log_start;
     finish(std::move(outcome));

@@ -1,17 +1,19 @@
 #include "engine/segment/final_region.h"
 
 #include <algorithm>
-#include <string>
 
 #include "base/narrow.h"
 #include "record/batch_view.h"
+#include "record/search.h"
 
 namespace weir::engine {
 
 namespace {
 
-/// Bytes that an item of either list takes at least; bounds the counts before memory is taken.
+/// Neither list may be longer; this bounds the counts before memory is taken.
 constexpr std::uint64_t kListItemsMax = 1u << 20;
+/// A batch that is larger when decompressed is dated by its first record.
+constexpr std::size_t kDatedRecordsBytesMax = 4u << 20;
 
 std::uint64_t unsigned_of(std::int64_t value) { return static_cast<std::uint64_t>(value); }
 
@@ -23,6 +25,17 @@ bool add_offset(Offset base, std::uint64_t difference, Offset& out) {
 }
 
 }  // namespace
+
+std::int64_t latest_timestamp_ms(const record::BatchView& batch) {
+  const bool unset = batch.max_timestamp() < batch.base_timestamp() &&
+                     !batch.has_delete_horizon() &&
+                     batch.timestamp_type() != record::TimestampType::log_append_time;
+  if (!unset) return batch.max_timestamp().value;
+  record::TimestampQuery query;
+  query.records_bytes_max = kDatedRecordsBytesMax;
+  const auto found = record::find_max_timestamp(batch.bytes(), query);
+  return std::max(batch.base_timestamp().value, found && *found ? (*found)->timestamp.value : -1);
+}
 
 FinalRegion describe_final_region(Bytes region, Offset base) {
   FinalRegion described;
@@ -42,33 +55,9 @@ FinalRegion describe_final_region(Bytes region, Offset base) {
       indexed = at;
       described.index.push_back({batch.base_offset(), narrow<std::uint32_t>(at), max_timestamp});
     }
-    max_timestamp = std::max(max_timestamp, batch.max_timestamp().value);
+    max_timestamp = std::max(max_timestamp, latest_timestamp_ms(batch));
   }
   return described;
-}
-
-Result<void> verify_final_region(Bytes region, Offset base, Offset end) {
-  record::BatchIterator batches(region);
-  Offset next_offset = base;
-  for (;;) {
-    std::size_t at = batches.position();
-    auto next = batches.next();
-    std::string where = "record batch at byte " + std::to_string(at) + " of the region";
-    if (!next) return fail(ErrorCode::corrupt, where + " is damaged");
-    if (!*next) break;
-    const record::BatchView& batch = **next;
-    if (!batch.checksum_ok()) return fail(ErrorCode::corrupt, where + " does not match its CRC32C");
-    if (batch.base_offset() < next_offset || batch.last_offset() >= end)
-      return fail(
-          ErrorCode::corrupt,
-          where + " has offset " + std::to_string(batch.base_offset().value) + " out of its place");
-    next_offset = batch.last_offset().next();
-  }
-  if (next_offset != end)
-    return fail(ErrorCode::corrupt, "the region ends at offset " +
-                                        std::to_string(next_offset.value) + " instead of " +
-                                        std::to_string(end.value));
-  return {};
 }
 
 void write_final_region(serial::Writer& out, const FinalRegion& region) {

@@ -4,6 +4,7 @@
 // The batches of such a region hold final base offsets and leader epochs, rise, and lie within the
 // span that covers them; between them offsets may be missing (key compaction). The last batch ends
 // where the span ends, so a reader always gets past it. docs/formats/segment.md is the page.
+// Tested in segment_golden_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 
 #include "base/bytes.h"
 #include "base/ids.h"
-#include "base/result.h"
+#include "record/batch_view.h"
 #include "serial/reader.h"
 #include "serial/writer.h"
 
@@ -28,12 +29,12 @@ struct FinalRegion {
   struct IndexPoint {
     Offset offset;
     std::uint32_t first_byte = 0;
-    /// Greatest timestamp of the batches before this one.
+    /// The greatest timestamp of the batches before this point.
     std::int64_t max_timestamp_ms = -1;
     friend bool operator==(const IndexPoint&, const IndexPoint&) = default;
   };
 
-  /// First offset that the region covers.
+  /// The first offset that the region covers.
   Offset base;
   std::vector<EpochStart> epochs;
   std::vector<IndexPoint> index;
@@ -41,18 +42,18 @@ struct FinalRegion {
   friend bool operator==(const FinalRegion&, const FinalRegion&) = default;
 };
 
-/// Bytes between two index points, about.
+/// Index points lie about this many bytes apart.
 inline constexpr std::size_t kIndexEveryBytes = 64u << 10;
 
-/// Of a region whose batches are final.
+/// The greatest timestamp of a batch. Some clients leave it out of the header, and earlier versions
+/// of weir stored such batches as they came; then the records are read.
+std::int64_t latest_timestamp_ms(const record::BatchView& batch);
+
+/// Collects the epochs and the index of a region whose batches are final.
 FinalRegion describe_final_region(Bytes region, Offset base);
 
-/// Checks each batch of a final region that came from a store: header, length, CRC32C, and that
-/// offsets rise from `base` and end exactly before `end`. Errors: corrupt, naming the byte.
-Result<void> verify_final_region(Bytes region, Offset base, Offset end);
-
 void write_final_region(serial::Writer& out, const FinalRegion& region);
-/// False if it does not parse.
+/// Returns false if the description does not parse.
 bool read_final_region(serial::Reader& in, FinalRegion& region);
 
 }  // namespace weir::engine

@@ -17,15 +17,15 @@
 
 namespace weir::engine {
 
-/// Raw bytes for each stored byte, at most.
+/// One stored byte stands for at most this many raw bytes.
 inline constexpr std::uint32_t kTransformRatioMax = 8;
 
 /// The stored form, or nothing where compression is not worth it: batches that producers have
 /// compressed, regions that are small or hardly shrink.
 std::optional<SharedBytes> compress_region(const BytesChain& raw);
 
-/// What was produced. `raw_bytes` is what the footer says and is believed only up to
-/// kTransformRatioMax. Errors: corrupt, unsupported (a transform of a later program).
+/// Returns the region as it was produced. `raw_bytes` is what the footer says, and is believed only
+/// up to kTransformRatioMax. Errors: corrupt, unsupported (a transform of a later program).
 Result<SharedBytes> restore_region(SharedBytes stored, RegionTransform transform,
                                    std::uint32_t raw_bytes);
 

@@ -38,7 +38,7 @@ enum class RegionTransform : std::uint8_t { none = 0, zstd = 1, sealed = 2 };
 
 /// One region as the footer describes it.
 struct SegmentRegion {
-  state::PartitionRef at;
+  api::PartitionRef at;
   std::string topic_name;
   std::uint64_t first_byte = 0;
   std::uint32_t stored_bytes = 0;
@@ -50,14 +50,15 @@ struct SegmentRegion {
   std::int64_t min_timestamp_ms = -1;
   std::int64_t max_timestamp_ms = -1;
   std::optional<state::ProducerRun> run;
-  /// Of a region that a merge or a compaction wrote; `records` then counts the offsets covered.
+  /// This is set if a merge or a compaction wrote the region. `records` then counts the offsets
+  /// that it covers.
   std::optional<FinalRegion> final_region;
 
   friend bool operator==(const SegmentRegion&, const SegmentRegion&) = default;
 };
 
-/// `data`: the regions back to back, by reference. `regions` in that order, with their checksums;
-/// their `first_byte` is computed here.
+/// Builds a segment around `data`, the regions back to back, without copying them. `regions`
+/// describes them in that order, with their checksums; `first_byte` is computed here.
 BytesChain encode_segment(const SegmentHeader& header, std::vector<SegmentRegion> regions,
                           const BytesChain& data);
 
@@ -69,14 +70,14 @@ struct SegmentView {
 /// Reads header, footer and trailer of a whole segment and checks that the regions fill what lies
 /// between; checks no region's bytes. Errors: corrupt, unsupported.
 Result<SegmentView> decode_segment(Bytes segment);
-/// The same from its ends alone: the header's bytes, and the footer with the trailer.
+/// Decodes a segment from its ends alone: the header, and the footer with the trailer.
 Result<SegmentView> decode_segment_ends(Bytes header, Bytes footer_and_trailer,
                                         std::uint64_t segment_bytes);
-/// The regions alone, from the footer with the trailer; the view has no header.
+/// Decodes only the footer with the trailer, so the view has no header.
 Result<SegmentView> decode_segment_footer(Bytes footer_and_trailer, std::uint64_t segment_bytes);
-/// Length of the footer, from the trailer's bytes. Errors: corrupt.
+/// Reads the length of the footer from the trailer. Errors: corrupt.
 Result<std::uint64_t> segment_footer_bytes(Bytes trailer, std::uint64_t segment_bytes);
-/// Errors: corrupt, naming the region.
+/// Compares one region of a whole segment with its checksum. Errors: corrupt, naming the region.
 Result<void> check_region(Bytes segment, const SegmentRegion& region);
 
 /// `data/{2 hex digits}/{born:020}-{incarnation}-{counter}`

@@ -1,7 +1,5 @@
 #include "engine/segment/stamp.h"
 
-#include <string>
-
 #include "base/endian.h"
 #include "record/batch_view.h"
 
@@ -18,25 +16,6 @@ void stamp_region(MutableBytes region, Offset base, LeaderEpoch epoch) {
     base = Offset(base.value + records);
     at = batches.position();
   }
-}
-
-Result<void> verify_region(Bytes region, std::int64_t records) {
-  record::BatchIterator batches(region);
-  std::int64_t found = 0;
-  for (;;) {
-    std::size_t at = batches.position();
-    auto next = batches.next();
-    std::string where = "record batch at byte " + std::to_string(at) + " of the region";
-    if (!next) return fail(ErrorCode::corrupt, where + " is damaged");
-    if (!*next) break;
-    if (!(*next)->checksum_ok())
-      return fail(ErrorCode::corrupt, where + " does not match its CRC32C");
-    found += (*next)->last_offset_delta() + std::int64_t{1};
-  }
-  if (found != records)
-    return fail(ErrorCode::corrupt, "the region holds " + std::to_string(found) +
-                                        " offsets instead of " + std::to_string(records));
-  return {};
 }
 
 }  // namespace weir::engine

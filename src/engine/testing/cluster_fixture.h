@@ -20,8 +20,8 @@ struct Producer {
   std::int32_t next_sequence = 0;
 };
 
-inline ProduceItem batch_of(PartitionRef at, std::vector<std::string> values,
-                            Producer* producer = nullptr) {
+inline api::ProduceItem batch_of(api::PartitionRef at, std::vector<std::string> values,
+                                 Producer* producer = nullptr) {
   record::BatchOptions options;
   if (producer) {
     options.producer_id = producer->id;
@@ -32,7 +32,7 @@ inline ProduceItem batch_of(PartitionRef at, std::vector<std::string> values,
   record::BatchBuilder builder(options);
   for (const std::string& value : values)
     builder.append({.timestamp = WallMillis(1'000), .value = as_bytes(value)});
-  ProduceItem item;
+  api::ProduceItem item;
   item.at = at;
   item.batch = std::move(builder).finish().value();
   item.info = record::validate_batch(item.batch.view(), {}).value();
@@ -100,14 +100,14 @@ class ClusterFixture : public ::testing::Test {
     EXPECT_TRUE(made.front().ok());
     return made.front().id;
   }
-  ProduceOutcome produce(const std::string& host, EngineNode& engine, ProduceItem item) {
-    std::vector<ProduceItem> items;
+  api::ProduceOutcome produce(const std::string& host, EngineNode& engine, api::ProduceItem item) {
+    std::vector<api::ProduceItem> items;
     items.push_back(std::move(item));
     return get(node(host), engine->produce(std::move(items), soon(host))).front();
   }
-  FetchedPartition fetch(const std::string& host, EngineNode& engine, PartitionRef at, Offset from,
-                         std::uint32_t bytes = 1u << 20, Duration wait = 0ms) {
-    FetchOptions options;
+  api::FetchedPartition fetch(const std::string& host, EngineNode& engine, api::PartitionRef at,
+                              Offset from, std::uint32_t bytes = 1u << 20, Duration wait = 0ms) {
+    api::FetchOptions options;
     options.bytes_max = bytes;
     options.deadline = node(host).loop().now() + wait;
     return get(node(host), engine->fetch({{at, from, bytes}}, options, nullptr)).front();

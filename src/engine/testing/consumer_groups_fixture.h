@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/groups/rebalancer.h"
+#include "engine/groups/consumer_groups.h"
 #include "engine/testing/cluster_fixture.h"
 
 namespace weir::engine::testing {
@@ -16,7 +16,7 @@ namespace weir::engine::testing {
 struct ConsumerOfTest {
   std::string id;
   std::int32_t epoch = 0;
-  std::vector<PartitionRef> owned;
+  std::vector<api::PartitionRef> owned;
   bool told = false;
 };
 
@@ -24,8 +24,8 @@ class ConsumerGroupsFixture : public ClusterFixture {
  protected:
   using Member = ConsumerOfTest;
 
-  ConsumerHeartbeat heartbeat_of(const Member& member) {
-    ConsumerHeartbeat out;
+  api::ConsumerHeartbeat heartbeat_of(const Member& member) {
+    api::ConsumerHeartbeat out;
     out.group = "g";
     out.member = member.id;
     out.epoch = member.epoch;
@@ -40,21 +40,21 @@ class ConsumerGroupsFixture : public ClusterFixture {
     if (member.epoch == 0 || member.told) out.owned = member.owned;
     return out;
   }
-  ConsumerHeartbeatAnswer call(const std::string& host, EngineNode& engine,
-                               ConsumerHeartbeat request) {
+  api::ConsumerHeartbeatAnswer call(const std::string& host, EngineNode& engine,
+                                    api::ConsumerHeartbeat request) {
     return get(node(host), engine->consumer_groups().heartbeat(std::move(request), soon(host)));
   }
   /// One round of a well-behaved member: heartbeats, and revokes and takes what it is told.
-  Refusal beat(const std::string& host, EngineNode& engine, Member& member) {
-    ConsumerHeartbeatAnswer answer = call(host, engine, heartbeat_of(member));
+  api::Refusal beat(const std::string& host, EngineNode& engine, Member& member) {
+    api::ConsumerHeartbeatAnswer answer = call(host, engine, heartbeat_of(member));
     EXPECT_FALSE(answer.failure.has_value()) << answer.failure->message;
     if (!answer.ok()) return answer.refusal;
     member.epoch = answer.epoch;
     member.told = answer.assignment.has_value();
     if (answer.assignment) member.owned = *answer.assignment;
-    return Refusal::none;
+    return api::Refusal::none;
   }
-  GroupOutcome leave(const std::string& host, EngineNode& engine, const std::string& member) {
+  api::Outcome leave(const std::string& host, EngineNode& engine, const std::string& member) {
     return get(node(host), engine->consumer_groups().leave({.group = "g", .member = member}, false,
                                                            {}, soon(host)));
   }
@@ -65,7 +65,7 @@ class ConsumerGroupsFixture : public ClusterFixture {
   /// Lets all members beat until nothing more happens.
   void converge(const std::string& host, EngineNode& engine, std::vector<Member*> members) {
     for (int round = 0; round < 6; ++round)
-      for (Member* member : members) ASSERT_EQ(beat(host, engine, *member), Refusal::none);
+      for (Member* member : members) ASSERT_EQ(beat(host, engine, *member), api::Refusal::none);
     EXPECT_EQ(state(engine), state::ConsumerGroupState::stable);
   }
 };

@@ -1,5 +1,4 @@
-// Door: a broker's listener as a peer sees it that never asks anything
-// (engine/members/peer_watch.h).
+// Door: a broker's listener, as the PeerWatch of another broker sees it.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -29,7 +28,7 @@ class Door {
     for (auto& stream : held_) stream->close();
     held_.clear();
   }
-  /// Who comes is sent away at once.
+  /// Closes each new connection at once.
   void turn_away() { turns_away_ = true; }
   int accepted() const { return accepted_; }
 

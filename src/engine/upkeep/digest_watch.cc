@@ -19,17 +19,17 @@ bool concerns_digests(const state::EntryView& entry) {
 
 }  // namespace
 
-DigestWatch::DigestWatch(JobContext& context)
+DigestWatch::DigestWatch(CoreJobContext& context)
     : context_(context),
       disputed_(context.metrics.gauge("weir_snapshots_disputed",
                                       "Noted snapshots whose digest some broker disputes")) {}
 
-void DigestWatch::on_folded(const state::EntryView& entry, const state::Folded&) {
+void DigestWatch::on_folded(const state::EntryView& entry) {
   if (!concerns_digests(entry)) return;
   const auto& noted = context_.state().noted_snapshots();
   std::int64_t disputed = 0;
   for (const state::NotedSnapshot& snapshot : noted) {
-    look_at(snapshot);
+    vote_and_tally(snapshot);
     disputed += context_.state().digest_votes(snapshot.position).empty() ? 0 : 1;
   }
   disputed_.set(disputed);
@@ -44,30 +44,18 @@ bool DigestWatch::verified(const state::NotedSnapshot& noted) const {
   return true;
 }
 
-bool DigestWatch::any_disputed() const {
-  for (const state::NotedSnapshot& noted : context_.state().noted_snapshots())
-    for (const auto& [who, digest] : context_.state().digest_votes(noted.position))
-      if (digest != noted.digest) return true;
-  return false;
-}
-
-std::vector<state::NotedSnapshot> DigestWatch::newest_verified(std::size_t count) const {
+std::vector<state::NotedSnapshot> DigestWatch::verified_newest_first() const {
   std::vector<state::NotedSnapshot> found;
   const auto& noted = context_.state().noted_snapshots();
-  for (auto at = noted.rbegin(); at != noted.rend() && found.size() < count; ++at)
+  for (auto at = noted.rbegin(); at != noted.rend(); ++at)
     if (verified(*at)) found.push_back(*at);
   return found;
 }
 
-std::optional<Position> DigestWatch::truncatable_to() const {
-  if (any_disputed()) return std::nullopt;
-  std::vector<state::NotedSnapshot> found = newest_verified(2);
-  if (found.size() < 2) return std::nullopt;
-  return found[1].position.next();
-}
-
-void DigestWatch::look_at(const state::NotedSnapshot& noted) {
+void DigestWatch::vote_and_tally(const state::NotedSnapshot& noted) {
   std::optional<Hash128> own = context_.state().digest_at(noted.position);
+  // Writing a large snapshot may take more entries than digests are kept for.
+  if (!own && noted.writer == context_.proposer.incarnation()) own = noted.digest;
   if (!own) return;
   auto votes = context_.state().digest_votes(noted.position);
   bool agrees = *own == noted.digest;
@@ -80,11 +68,10 @@ void DigestWatch::look_at(const state::NotedSnapshot& noted) {
     report.digest_low = static_cast<std::int64_t>(own->low);
     report.digest_high = static_cast<std::int64_t>(own->high);
     context_.proposer.submit(make_proposal(report), nullptr);
-    context_.logger.error(
-        "snapshot_digest_disputed",
-        {{"position", noted.position.value},
-         {"own_state_agrees", agrees ? "yes" : "no"},
-         {"consequence", "the log is not truncated while this snapshot is noted"}});
+    context_.logger.error("snapshot_digest_disputed",
+                          {{"position", noted.position.value},
+                           {"own_state_agrees", agrees ? "yes" : "no"},
+                           {"consequence", "nothing is deleted while this snapshot is noted"}});
   }
   // The writer of the snapshot counts as a vote, once.
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::map<Incarnation, bool>> sides;

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/testing/cluster_fixture.h"
-#include "state/tables.h"
+#include "state/testing/damage.h"
 
 namespace weir::engine {
 namespace {
@@ -21,12 +21,8 @@ class DigestWatchTest : public testing::ClusterFixture {
     options.maintenance.merge_interval = 500ms;
     return start(host, options);
   }
-  /// As memory that lost a bit would.
-  static void damage(EngineNode& node) {
-    node->follower().mutable_state().tables().edit_meta(
-        [](state::MetaValues& meta) { meta.producer_uses += 1; });
-  }
-  void write_for_a_while(EngineNode& a, PartitionRef at) {
+  static void damage(EngineNode& node) { state::testing::damage(node->follower().mutable_state()); }
+  void write_for_a_while(EngineNode& a, api::PartitionRef at) {
     for (int round = 0; round < 6; ++round) {
       for (int i = 0; i < 15; ++i) produce("a", a, batch_of(at, {"x"}));
       world_.run_for(2s);
@@ -38,34 +34,34 @@ TEST_F(DigestWatchTest, one_of_three_that_differs_stops_serving) {
   EngineNode& a = begin("a");
   EngineNode& b = begin("b");
   EngineNode& c = begin("c");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   damage(c);
   write_for_a_while(a, at);
-  EXPECT_NE(c->status().halted.find("differs from that of two others"), std::string::npos);
-  EXPECT_EQ(a->status().halted, "");
-  EXPECT_EQ(b->status().halted, "");
+  EXPECT_NE(c->halt_reason().find("differs from that of two others"), std::string::npos);
+  EXPECT_EQ(a->halt_reason(), "");
+  EXPECT_EQ(b->halt_reason(), "");
 }
 
 TEST_F(DigestWatchTest, of_two_that_differ_nobody_stops_and_nothing_is_truncated) {
   EngineNode& a = begin("a");
   EngineNode& b = begin("b");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   damage(b);
   write_for_a_while(a, at);
-  EXPECT_EQ(a->status().halted, "");
-  EXPECT_EQ(b->status().halted, "");
-  EXPECT_TRUE(a->status().snapshots_disputed);
+  EXPECT_EQ(a->halt_reason(), "");
+  EXPECT_EQ(b->halt_reason(), "");
+  EXPECT_TRUE(a->snapshots_disputed());
   EXPECT_EQ(get(node("a"), log_.read_floor()).value(), Position(0));
 }
 
 TEST_F(DigestWatchTest, brokers_that_agree_truncate) {
   EngineNode& a = begin("a");
   EngineNode& b = begin("b");
-  PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   write_for_a_while(a, at);
-  EXPECT_FALSE(a->status().snapshots_disputed);
+  EXPECT_FALSE(a->snapshots_disputed());
   EXPECT_GT(get(node("a"), log_.read_floor()).value(), Position(0));
-  EXPECT_TRUE(b->status().ready);
+  EXPECT_TRUE(b->ready());
 }
 
 }  // namespace

@@ -1,50 +1,53 @@
 #include "engine/upkeep/upkeep.h"
 
-#include "engine/audit/scrub_job.h"
-#include "engine/compaction/compaction_job.h"
-#include "engine/maintenance/deletion_job.h"
-#include "engine/maintenance/horizon_job.h"
-#include "engine/maintenance/merge_job.h"
-#include "engine/maintenance/retention_job.h"
+#include <memory>
+
 #include "engine/upkeep/truncation_job.h"
 
 namespace weir::engine {
 
-Maintenance::Maintenance(Parts parts, const Options& options)
+Upkeep::Upkeep(Parts parts, const Options& options)
     : pacer_(parts.loop,
              {options.maintenance.requests_per_second, options.maintenance.bytes_per_second},
              std::move(parts.busy)),
       turn_(parts.loop),
+      guard_({.loop = parts.loop,
+              .store = parts.store,
+              .follower = parts.follower,
+              .logger = parts.logger,
+              .metrics = parts.metrics},
+             options.maintenance.horizon_interval),
+      waste_(parts.follower, space_),
       context_{.loop = parts.loop,
                .store = parts.store,
                .log = parts.log,
                .follower = parts.follower,
                .proposer = parts.proposer,
-               .configs = parts.configs,
-               .cache = parts.cache,
                .workers = parts.workers,
                .options = options,
                .pacer = pacer_,
                .turn = &turn_,
                .logger = parts.logger,
-               .metrics = parts.metrics},
+               .metrics = parts.metrics,
+               .guard = guard_,
+               .space = space_,
+               .waste = waste_},
       digests_(context_),
       runner_(context_),
-      clock_(runner_.add(std::make_unique<ClockJob>(context_))),
-      orphans_(runner_.add(std::make_unique<OrphansJob>(context_))) {
-  runner_.add(std::make_unique<RetentionJob>(context_));
-  runner_.add(std::make_unique<MergeJob>(context_, digests_));
-  runner_.add(std::make_unique<CompactionJob>(context_));
-  runner_.add(std::make_unique<ScrubJob>(context_));
-  runner_.add(std::make_unique<DeletionJob>(context_));
-  runner_.add(std::make_unique<HorizonJob>(context_));
-  runner_.add(std::make_unique<TruncationJob>(context_, digests_));
+      clock_(runner_.add(std::make_unique<ClockJob>(context_))) {
+  runner_.add(std::make_unique<TruncationJob>(context_, digests_, parts.snapshotter));
 }
 
-void Maintenance::listen() {
-  context_.follower.add_listener(&digests_);
-  context_.follower.add_listener(&clock_);
-  context_.follower.add_listener(&orphans_);
+void Upkeep::on_folded(const state::EntryView& entry) {
+  digests_.on_folded(entry);
+  clock_.on_folded(entry);
+  waste_.on_folded(entry);
+}
+
+std::vector<api::Status> Upkeep::status(const std::vector<api::Status>& others) const {
+  std::vector<api::Status> jobs = runner_.status();
+  jobs.insert(jobs.end() - 1, others.begin(), others.end());
+  return jobs;
 }
 
 }  // namespace weir::engine

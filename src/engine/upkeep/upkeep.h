@@ -1,17 +1,22 @@
-// Maintenance: all jobs of one broker, wired.
+// Upkeep: the background work that any cluster needs, wired.
+//
+// It tells the cluster the time, compares digests and truncates the log. It also owns what all jobs
+// of a broker share, such as their budget of requests; other jobs get that through `context`.
+//
+// Tests: those of its parts, and cluster/cluster_core_test.cc.
 #pragma once
 
 #include <functional>
 #include <vector>
 
 #include "engine/jobs/runner.h"
-#include "engine/maintenance/orphans_job.h"
+#include "engine/log/snapshotter.h"
 #include "engine/upkeep/clock_job.h"
 #include "engine/upkeep/digest_watch.h"
 
 namespace weir::engine {
 
-class Maintenance {
+class Upkeep {
  public:
   struct Parts {
     rt::Loop& loop;
@@ -19,36 +24,36 @@ class Maintenance {
     commitlog::CommitLog& log;
     Follower& follower;
     Proposer& proposer;
-    const TopicConfigs& configs;
-    /// May be null.
-    const Cache* cache;
-    /// May be null: then long work is done on the loop.
+    Snapshotter& snapshotter;
+    /// Long work runs on this pool, or on the loop if it is null.
     rt::Workers* workers;
     Logger& logger;
     Metrics& metrics;
-    /// Whether producers or tail readers wait for the store.
+    /// Says whether clients wait for the store, so that jobs should give way.
     std::function<bool()> busy;
   };
-  Maintenance(Parts parts, const Options& options);
+  Upkeep(Parts parts, const Options& options);
 
-  /// Adds what watches the fold to the follower's listeners.
-  void listen();
+  void on_folded(const state::EntryView& entry);
   rt::Task<void> run() { return runner_.run(); }
   void stop() { runner_.stop(); }
 
-  Runner& runner() { return runner_; }
-  const Runner& runner() const { return runner_; }
-  JobContext& context() { return context_; }
-  const DigestWatch& digests() const { return digests_; }
+  const CoreJobContext& context() const { return context_; }
+  ClockJob& clock() { return clock_; }
+  /// Returns one row for each job. `others` stand after the clock, which they rely on, and before
+  /// truncation, which they clear the way for.
+  std::vector<api::Status> status(const std::vector<api::Status>& others) const;
 
  private:
   Pacer pacer_;
   rt::Turn turn_;
-  JobContext context_;
+  DiskSpace space_;
+  DestructionGuard guard_;
+  LogWaste waste_;
+  CoreJobContext context_;
   DigestWatch digests_;
   Runner runner_;
   ClockJob& clock_;
-  OrphansJob& orphans_;
 };
 
 }  // namespace weir::engine

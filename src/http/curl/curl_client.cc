@@ -10,7 +10,7 @@ namespace weir::http::curl {
 
 CurlClient::CurlClient(rt::asio::AsioLoop& loop, CurlOptions options)
     : loop_(loop), options_(std::move(options)) {
-  // Counted by libcurl, so that several clients may do it.
+  // libcurl counts its initialisations, so each client may do its own.
   curl_global_init(CURL_GLOBAL_DEFAULT);
   engine_ = std::make_unique<Engine>(loop);
 }

@@ -5,7 +5,7 @@
 // been applied: a request with a body is never sent twice.
 //
 // Used on its loop's thread, except for the constructor and the destructor. `stop` must have ended
-// before it dies; the loop outlives it.
+// before it is destroyed; the loop outlives it.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,8 @@ namespace weir::http::curl {
 struct CurlOptions {
   /// PEM file of trusted authorities; empty = the system's.
   std::string ca_file;
-  /// "http://host:port"; empty = none; nothing = what the usual variables say (https_proxy, …).
+  /// The proxy, as "http://host:port". Empty means none; if unset, the usual variables apply
+  /// (https_proxy, …).
   std::optional<std::string> proxy;
 };
 
@@ -39,7 +40,7 @@ class CurlClient final : public Client {
   /// Ends what is under way with `cancelled`, closes all connections, refuses what comes later.
   rt::Task<void> stop();
 
-  /// Since the start, for tests and measurements.
+  /// Counts the connections opened since the start, for tests and measurements.
   std::size_t connections_opened() const;
 
  private:

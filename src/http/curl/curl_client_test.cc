@@ -53,7 +53,7 @@ BytesChain chain_of(std::initializer_list<std::string> parts) {
   return chain;
 }
 
-TEST_F(CurlClientTest, SendsExactlyWhatItWasGivenAndReadsTheAnswer) {
+TEST_F(CurlClientTest, sends_exactly_what_it_was_given_and_reads_the_answer) {
   ScriptServer& server =
       serve([](int, const std::string&) { return ScriptServer::Reply{ok("hello")}; });
   auto response = send({.method = Method::put,
@@ -72,7 +72,7 @@ TEST_F(CurlClientTest, SendsExactlyWhatItWasGivenAndReadsTheAnswer) {
                 "\r\nX-One: 1\r\nX-Empty:\r\nContent-Length: 5\r\n\r\nabcde");
 }
 
-TEST_F(CurlClientTest, SendsEveryMethod) {
+TEST_F(CurlClientTest, sends_every_method) {
   ScriptServer& server = serve([](int, const std::string& request) {
     return ScriptServer::Reply{
         request.starts_with("HEAD") ? "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n" : ok("x")};
@@ -86,7 +86,7 @@ TEST_F(CurlClientTest, SendsEveryMethod) {
   }
 }
 
-TEST_F(CurlClientTest, EveryStatusIsAnAnswer) {
+TEST_F(CurlClientTest, every_status_is_an_answer) {
   ScriptServer& server = serve([](int, const std::string&) {
     return ScriptServer::Reply{
         "HTTP/1.1 503 Slow Down\r\nContent-Length: 4\r\nLocation: /x\r\n\r\nwait"};
@@ -97,7 +97,7 @@ TEST_F(CurlClientTest, EveryStatusIsAnAnswer) {
   EXPECT_EQ(response->text(), "wait");
 }
 
-TEST_F(CurlClientTest, FollowsNoRedirect) {
+TEST_F(CurlClientTest, follows_no_redirect) {
   ScriptServer& server = serve([](int, const std::string&) {
     return ScriptServer::Reply{
         "HTTP/1.1 307 Temporary\r\nContent-Length: 0\r\nLocation: /x\r\n\r\n"};
@@ -108,7 +108,7 @@ TEST_F(CurlClientTest, FollowsNoRedirect) {
   EXPECT_EQ(server.requests().size(), 1u);
 }
 
-TEST_F(CurlClientTest, ReusesAConnection) {
+TEST_F(CurlClientTest, reuses_a_connection) {
   ScriptServer& server =
       serve([](int, const std::string&) { return ScriptServer::Reply{ok("x")}; });
   for (int i = 0; i < 20; ++i)
@@ -135,13 +135,13 @@ rt::Task<int> send_many(Client& client, std::string url, int count) {
   co_return good;
 }
 
-TEST_F(CurlClientTest, KeepsManyRequestsApart) {
+TEST_F(CurlClientTest, keeps_many_requests_apart) {
   ScriptServer& server =
       serve([](int, const std::string& request) { return ScriptServer::Reply{ok(request)}; });
   EXPECT_EQ(rt::asio::block_on(loop_, send_many(client_, server.url(), 200)), 200);
 }
 
-TEST_F(CurlClientTest, ReadsAnAnswerWithoutALength) {
+TEST_F(CurlClientTest, reads_an_answer_without_a_length) {
   std::string body(300'000, 'z');
   ScriptServer& server = serve([&](int, const std::string&) {
     return ScriptServer::Reply{"HTTP/1.1 200 OK\r\n\r\n" + body, true};
@@ -151,7 +151,7 @@ TEST_F(CurlClientTest, ReadsAnAnswerWithoutALength) {
   EXPECT_EQ(response->text(), body);
 }
 
-TEST_F(CurlClientTest, ReadsChunks) {
+TEST_F(CurlClientTest, reads_chunks) {
   ScriptServer& server = serve([&](int, const std::string&) {
     return ScriptServer::Reply{
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n"};
@@ -159,7 +159,7 @@ TEST_F(CurlClientTest, ReadsChunks) {
   EXPECT_EQ(send({.url = server.url()}).value().text(), "abcde");
 }
 
-TEST_F(CurlClientTest, ALongAnswerIsTooLarge) {
+TEST_F(CurlClientTest, a_long_answer_is_too_large) {
   ScriptServer& server = serve([](int i, const std::string&) {
     return i == 0 ? ScriptServer::Reply{ok(std::string(1001, 'x'))}
                   : ScriptServer::Reply{"HTTP/1.1 200 OK\r\n\r\n" + std::string(1001, 'x'), true};
@@ -168,7 +168,7 @@ TEST_F(CurlClientTest, ALongAnswerIsTooLarge) {
   EXPECT_EQ(code({.url = server.url(), .response_bytes_max = 1000}), ErrorCode::too_large);
 }
 
-TEST_F(CurlClientTest, LongHeaderFieldsAreTooLarge) {
+TEST_F(CurlClientTest, long_header_fields_are_too_large) {
   ScriptServer& server = serve([](int, const std::string&) {
     std::string head = "HTTP/1.1 200 OK\r\n";
     for (int i = 0; i < 100; ++i)
@@ -178,7 +178,7 @@ TEST_F(CurlClientTest, LongHeaderFieldsAreTooLarge) {
   EXPECT_EQ(code({.url = server.url()}), ErrorCode::too_large);
 }
 
-TEST_F(CurlClientTest, ARefusedConnectionLeftNothingApplied) {
+TEST_F(CurlClientTest, a_refused_connection_left_nothing_applied) {
   ScriptServer& server = serve([](int, const std::string&) { return ScriptServer::Reply{}; });
   std::string url = server.url();
   rt::asio::block_on(loop_, finish());
@@ -198,7 +198,7 @@ TEST_F(CurlClientTest, ARefusedConnectionLeftNothingApplied) {
   rt::asio::block_on(loop_, Stop::run(other));
 }
 
-TEST_F(CurlClientTest, ALostReplyIsAnUnknownOutcome) {
+TEST_F(CurlClientTest, a_lost_reply_is_an_unknown_outcome) {
   ScriptServer& server =
       serve([](int, const std::string&) { return ScriptServer::Reply{"", true}; });
   EXPECT_EQ(code({.method = Method::put, .url = server.url(), .body = chain_of({"x"})}),
@@ -206,7 +206,7 @@ TEST_F(CurlClientTest, ALostReplyIsAnUnknownOutcome) {
   EXPECT_EQ(server.requests().size(), 1u);
 }
 
-TEST_F(CurlClientTest, ATornAnswerIsAnUnknownOutcome) {
+TEST_F(CurlClientTest, a_torn_answer_is_an_unknown_outcome) {
   ScriptServer& server = serve([](int, const std::string&) {
     return ScriptServer::Reply{"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc", true};
   });
@@ -214,7 +214,7 @@ TEST_F(CurlClientTest, ATornAnswerIsAnUnknownOutcome) {
 }
 
 // A server that closes an idle connection just as we send: the body may have been applied.
-TEST_F(CurlClientTest, NeverSendsABodyTwice) {
+TEST_F(CurlClientTest, never_sends_a_body_twice) {
   ScriptServer& server = serve([](int i, const std::string&) {
     return i == 0 ? ScriptServer::Reply{ok("first")} : ScriptServer::Reply{"", true};
   });
@@ -224,7 +224,22 @@ TEST_F(CurlClientTest, NeverSendsABodyTwice) {
   EXPECT_EQ(server.requests().size(), 2u);
 }
 
-TEST_F(CurlClientTest, NeverSendsAnEmptyPutTwice) {
+TEST_F(CurlClientTest, a_server_that_dies_with_the_request_leaves_its_outcome_unknown) {
+  ScriptServer* server = nullptr;
+  server = &serve([&server](int i, const std::string&) {
+    if (i == 0) return ScriptServer::Reply{ok("first")};
+    server->stop_listening();
+    return ScriptServer::Reply{"", true};
+  });
+  const std::string url = server->url();
+  ASSERT_TRUE(send({.url = url}));
+  EXPECT_EQ(code({.method = Method::put, .url = url, .body = chain_of({"applied"})}),
+            ErrorCode::unknown_outcome);
+  EXPECT_EQ(code({.method = Method::put, .url = url, .body = chain_of({"never sent"})}),
+            ErrorCode::unavailable);
+}
+
+TEST_F(CurlClientTest, never_sends_an_empty_put_twice) {
   ScriptServer& server = serve([](int i, const std::string&) {
     return i == 0 ? ScriptServer::Reply{ok("first")} : ScriptServer::Reply{"", true};
   });
@@ -233,7 +248,7 @@ TEST_F(CurlClientTest, NeverSendsAnEmptyPutTwice) {
   EXPECT_EQ(server.requests().size(), 2u);
 }
 
-TEST_F(CurlClientTest, AnswersTimedOutWhenNothingComes) {
+TEST_F(CurlClientTest, answers_timed_out_when_nothing_comes) {
   ScriptServer& server = serve(
       [](int, const std::string&) { return ScriptServer::Reply{.bytes = "", .silent = true}; });
   MonoTime begin = loop_.now();
@@ -243,7 +258,7 @@ TEST_F(CurlClientTest, AnswersTimedOutWhenNothingComes) {
   EXPECT_LT(loop_.now() - begin, 5s);
 }
 
-TEST_F(CurlClientTest, AnAnswerBeforeTheEndOfTheBodyIsRead) {
+TEST_F(CurlClientTest, an_answer_before_the_end_of_the_body_is_read) {
   // Answers at once, while 64 MiB are still to come, and closes.
   auto listener = std::move(network_.listen(loop_, {"127.0.0.1", 0}).value());
   struct Early {
@@ -276,7 +291,7 @@ TEST_F(CurlClientTest, AnAnswerBeforeTheEndOfTheBodyIsRead) {
   rt::asio::block_on(loop_, Join::run(scope));
 }
 
-TEST_F(CurlClientTest, StopEndsWhatIsUnderWay) {
+TEST_F(CurlClientTest, stop_ends_what_is_under_way) {
   ScriptServer& server = serve(
       [](int, const std::string&) { return ScriptServer::Reply{.bytes = "", .silent = true}; });
   struct Both {
@@ -299,7 +314,7 @@ TEST_F(CurlClientTest, StopEndsWhatIsUnderWay) {
   EXPECT_EQ(code({.url = server.url()}), ErrorCode::unavailable);
 }
 
-TEST_F(CurlClientTest, ATaskThatIsDestroyedGivesItsRequestUp) {
+TEST_F(CurlClientTest, a_task_that_is_destroyed_gives_its_request_up) {
   ScriptServer& server = serve(
       [](int, const std::string&) { return ScriptServer::Reply{.bytes = "", .silent = true}; });
   struct Give {
@@ -328,7 +343,7 @@ TEST_F(CurlClientTest, ATaskThatIsDestroyedGivesItsRequestUp) {
   EXPECT_TRUE(rt::asio::block_on(loop_, Give::run(client_, server, loop_)));
 }
 
-TEST_F(CurlClientTest, TlsToAPlainPortLeftNothingApplied) {
+TEST_F(CurlClientTest, tls_to_a_plain_port_left_nothing_applied) {
   ScriptServer& server =
       serve([](int, const std::string&) { return ScriptServer::Reply{ok("x")}; });
   std::string url = "https" + server.url().substr(4);
@@ -338,14 +353,14 @@ TEST_F(CurlClientTest, TlsToAPlainPortLeftNothingApplied) {
   EXPECT_EQ(response.error().code, ErrorCode::unavailable) << response.error().message;
 }
 
-TEST_F(CurlClientTest, RefusesWhatIsNoRequest) {
+TEST_F(CurlClientTest, refuses_what_is_no_request) {
   EXPECT_EQ(code({.url = "ftp://127.0.0.1/"}), ErrorCode::configuration);
   EXPECT_EQ(code({.url = "no url at all"}), ErrorCode::configuration);
   EXPECT_EQ(code({.url = "http://127.0.0.1:1/", .headers = {{"a", "b\r\nc: d"}}}),
             ErrorCode::invalid_argument);
 }
 
-TEST(CurlError, SaysWhatMayBeConcluded) {
+TEST(CurlError, says_what_may_be_concluded) {
   auto code = [](CURLcode what, bool sent) {
     return error_of(
                {.code = what, .anything_sent = sent, .message = "", .url = "http://h:1/?secret"})
@@ -364,7 +379,7 @@ TEST(CurlError, SaysWhatMayBeConcluded) {
   EXPECT_EQ(code(CURLE_WEIRD_SERVER_REPLY, true), ErrorCode::corrupt);
 }
 
-TEST(CurlError, NamesTheHostAndNoSecret) {
+TEST(CurlError, names_the_host_and_no_secret) {
   Error error = error_of({.code = CURLE_COULDNT_RESOLVE_HOST,
                           .anything_sent = false,
                           .message = "",

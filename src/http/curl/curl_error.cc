@@ -3,7 +3,7 @@
 namespace weir::http::curl {
 namespace {
 
-/// "host:port" of a URL; neither user names nor paths belong into messages.
+/// "host:port" of a URL; neither user names nor paths belong in messages.
 std::string host_of(std::string_view url) {
   std::size_t begin = url.find("://");
   if (begin == std::string_view::npos) return "a malformed URL";
@@ -62,6 +62,9 @@ Error error_of(const Failure& failure) {
   else
     text += failure.message.empty() ? curl_easy_strerror(failure.code) : failure.message;
   if (std::string_view more = advice(failure.code); !more.empty()) text.append("; ").append(more);
+  // OpenSSL's words for an answer that is not TLS at all; other broken handshakes may pass.
+  if (failure.code == CURLE_SSL_CONNECT_ERROR && text.contains("wrong version number"))
+    return {ErrorCode::configuration, std::move(text)};
   return {code_of(failure.code, failure.anything_sent), std::move(text)};
 }
 

@@ -1,4 +1,6 @@
 // What may be concluded from an error of libcurl.
+//
+// Tests: curl_client_test.cc.
 #pragma once
 
 #include <curl/curl.h>

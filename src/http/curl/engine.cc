@@ -111,7 +111,7 @@ rt::Task<void> Engine::run_timer() {
       co_await timer_changed_.wait();
     } else if (*timer_at_ <= loop_.now()) {
       timer_at_.reset();
-      act(CURL_SOCKET_TIMEOUT, 0);
+      drive_transfers(CURL_SOCKET_TIMEOUT, 0);
     } else {
       co_await timer_changed_.wait_until(*timer_at_);
     }
@@ -119,10 +119,10 @@ rt::Task<void> Engine::run_timer() {
 }
 
 void Engine::on_ready(int fd, bool readable, bool writable) {
-  act(fd, (readable ? CURL_CSELECT_IN : 0) | (writable ? CURL_CSELECT_OUT : 0));
+  drive_transfers(fd, (readable ? CURL_CSELECT_IN : 0) | (writable ? CURL_CSELECT_OUT : 0));
 }
 
-void Engine::act(curl_socket_t fd, int flags) {
+void Engine::drive_transfers(curl_socket_t fd, int flags) {
   int running = 0;
   curl_multi_socket_action(multi_, fd, flags, &running);
   collect_finished();

@@ -3,6 +3,8 @@
 // libcurl calls back while we are inside one of its functions, and must not be entered again from
 // there. So completions are collected after each call, and waiting coroutines are posted, never
 // resumed in place.
+//
+// Tests: curl_client_test.cc.
 #pragma once
 
 #include <curl/curl.h>
@@ -29,12 +31,12 @@ class Engine final : private rt::asio::FdWatch::Listener {
   Engine(const Engine&) = delete;
   Engine& operator=(const Engine&) = delete;
 
-  /// A clean handle, and back.
+  /// These lend out a clean easy handle and take it back.
   CURL* take_handle();
   void give_handle(CURL* handle);
 
   Result<void> add(Transfer& transfer);
-  /// For a transfer that is given up.
+  /// Removes a transfer that is given up.
   void remove(Transfer& transfer);
 
   rt::asio::AsioLoop& loop() { return loop_; }
@@ -46,7 +48,7 @@ class Engine final : private rt::asio::FdWatch::Listener {
   static int socket_changed(CURL*, curl_socket_t fd, int what, void* self, void*);
   static int timer_changed(CURLM*, long timeout_ms, void* self);
   void on_ready(int fd, bool readable, bool writable) override;
-  void act(curl_socket_t fd, int flags);
+  void drive_transfers(curl_socket_t fd, int flags);
   void collect_finished();
   rt::Task<void> run_timer();
 

@@ -14,7 +14,7 @@ inline constexpr long kConnectionsMax = 256;
 inline constexpr std::chrono::seconds kConnectionIdleMax{15};
 /// Transfers whose memory is kept for the next request.
 inline constexpr std::size_t kIdleHandlesMax = 64;
-/// Read from and written to a socket at once.
+/// How many bytes are read from and written to a socket at once.
 inline constexpr long kTransferBytes = 256L << 10;
 /// First allocation for an answer that does not tell its length.
 inline constexpr std::size_t kUnknownBodyBytes = std::size_t{16} << 10;

@@ -24,7 +24,7 @@ class ScriptServer {
     /// Answers nothing until the server is closed.
     bool silent = false;
   };
-  /// From the number of the request (0, 1, …) and its text.
+  /// Makes a reply from the number of the request (0, 1, …) and its text.
   using Script = std::function<Reply(int, const std::string&)>;
 
   ScriptServer(rt::asio::AsioLoop& loop, rt::Network& network, Script script)
@@ -37,6 +37,7 @@ class ScriptServer {
   }
   const std::vector<std::string>& requests() const { return requests_; }
   int connections() const { return connections_; }
+  void stop_listening() { listener_->close(); }
   rt::Task<void> close() {
     listener_->close();
     closing_ = true;

@@ -135,7 +135,7 @@ std::size_t Transfer::take_header(char* bytes, std::size_t size, std::size_t ite
 
 bool Transfer::add_header_line(std::string_view line) {
   if (line.starts_with("HTTP/")) {
-    // Of an interim answer nothing is kept.
+    // Nothing of an interim answer is kept.
     headers_.clear();
     header_bytes_ = 0;
     return true;
@@ -209,11 +209,18 @@ Result<ClientResponse> Transfer::result() {
                                           std::to_string(request_.response_bytes_max) +
                                           " bytes allowed");
   if (!code_) return fail(ErrorCode::cancelled, "the HTTP client is being stopped");
-  if (*code_ != CURLE_OK)
-    return std::unexpected(error_of({.code = *code_,
-                                     .anything_sent = anything_sent(),
-                                     .message = message_.data(),
-                                     .url = request_.url}));
+  if (*code_ != CURLE_OK) {
+    Error error = error_of({.code = *code_,
+                            .anything_sent = anything_sent(),
+                            .message = message_.data(),
+                            .url = request_.url});
+    // After a reused connection has died, libcurl connects anew before it asks to rewind. What
+    // fails then says nothing about the body that has gone out on the old one.
+    const bool body_taken = part_ > 0 || part_at_ > 0;
+    if (body_taken && (error.is(ErrorCode::unavailable) || error.is(ErrorCode::configuration)))
+      error.code = ErrorCode::unknown_outcome;
+    return std::unexpected(std::move(error));
+  }
   long status = 0;
   curl_easy_getinfo(handle_, CURLINFO_RESPONSE_CODE, &status);
   ClientResponse response;

@@ -3,6 +3,8 @@
 // Lives in the frame of CurlClient::send. The body is read out of the request's shared buffers
 // straight into libcurl's send buffer, and the answer goes from its receive buffer into one buffer
 // of the announced length. Destroying a transfer gives the request up.
+//
+// Tests: curl_client_test.cc.
 #pragma once
 
 #include <curl/curl.h>
@@ -20,14 +22,14 @@ namespace weir::http::curl {
 
 class Transfer {
  public:
-  /// Both outlive it.
+  /// `engine` and `request` outlive the transfer.
   Transfer(Engine& engine, const ClientRequest& request);
   ~Transfer();
   Transfer(const Transfer&) = delete;
   Transfer& operator=(const Transfer&) = delete;
 
   Result<void> start(const CurlOptions& options);
-  /// co_await transfer.done(): until the exchange has ended in some way.
+  /// Waits until the exchange has ended, in whatever way.
   auto done() {
     struct Awaiter {
       Transfer& transfer;
@@ -40,7 +42,7 @@ class Transfer {
   Result<ClientResponse> result();
 
   CURL* handle() { return handle_; }
-  /// From the engine: how it ended; nothing = the client is being stopped.
+  /// The engine reports how the transfer ended; no code means that the client is being stopped.
   void finished(std::optional<CURLcode> code);
 
  private:
@@ -60,10 +62,10 @@ class Transfer {
   CURL* handle_;
   curl_slist* header_list_ = nullptr;
   std::array<char, CURL_ERROR_SIZE> message_{};
-  // Where reading the body stands.
+  // How far the request's body has been read.
   std::size_t part_ = 0;
   std::size_t part_at_ = 0;
-  // The answer.
+  // The answer, as far as it has arrived.
   HeaderFields headers_;
   std::size_t header_bytes_ = 0;
   Buffer body_;

@@ -23,22 +23,24 @@ struct Credentials {
   Secret secret_access_key;
   /// Sent as x-amz-security-token; empty for long-lived keys.
   Secret session_token;
-  /// By the wall clock. Nothing: they do not expire.
+  /// When the credentials expire, by the wall clock; unset if they never do.
   std::optional<WallMillis> expires_at;
 
   friend bool operator==(const Credentials&, const Credentials&) = default;
 };
 
-/// Used on one loop. Outlives the tasks that it handed out.
+/// A provider is used on one loop and outlives the tasks that it handed out.
 class CredentialsProvider {
  public:
   virtual ~CredentialsProvider() = default;
-  /// Good ones. Suspends only while there are none. Errors: configuration (no source has any, with
-  /// what was tried), unavailable (a source did not answer by `deadline`; nothing was sent).
+  /// Returns valid credentials. Suspends only while there are none. Errors: configuration (no
+  /// source has any, with what was tried), unavailable (a source did not answer by `deadline`;
+  /// nothing was sent).
   virtual rt::Task<Result<Credentials>> credentials(MonoTime deadline) = 0;
-  /// The store did not accept `used`. What is newer stays; the same are fetched anew.
+  /// Reports that the store rejected `used`. They are fetched again unless newer ones have arrived.
   virtual void refused(const Credentials& used) = 0;
-  /// Where they come from, without secrets: "environment", "profile 'dev'", "instance metadata".
+  /// Names the source of the credentials, without secrets: "environment", "profile 'dev'",
+  /// "instance metadata".
   virtual std::string describe() const = 0;
 };
 

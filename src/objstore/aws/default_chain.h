@@ -3,9 +3,11 @@
 //   environment (AWS_ACCESS_KEY_ID, …), web identity (AWS_WEB_IDENTITY_TOKEN_FILE, as EKS sets it),
 //   profile files (AWS_PROFILE), container endpoint (ECS, EKS pod identity), instance metadata
 //
-// A place that is not set up is passed over; one that is set up wrongly ends the search, for
-// credentials of somebody else would only confuse. The place that had some is asked again for
-// renewals, and only it.
+// A source that is not set up is skipped. One that is set up wrongly ends the search, since going
+// on under another identity would only confuse. Renewals ask only the source that first had
+// credentials.
+//
+// Tests: sources_test.cc.
 #pragma once
 
 #include <memory>
@@ -17,21 +19,21 @@
 namespace weir::objstore::aws {
 
 struct CredentialsOptions {
-  /// From the URL; they win over everything.
+  /// Credentials given in the URL take precedence over every other source.
   std::optional<Credentials> fixed;
-  /// From the URL; else AWS_PROFILE, else "default".
+  /// The profile that the URL names; if empty, AWS_PROFILE or else "default" is used.
   std::string profile;
-  /// Of the bucket, for STS; empty = from the environment.
+  /// The bucket's region, used for STS; if empty, it is taken from the environment.
   std::string region;
 };
 
-/// Query options of a store URL that say who we are.
+/// The query options of a store URL that select credentials.
 inline constexpr std::array<std::string_view, 4> kCredentialOptions = {
     "access_key_id", "secret_access_key", "session_token", "profile"};
 /// Errors: invalid_argument for half a key pair.
 Result<CredentialsOptions> credentials_options(const StoreUrl& url);
 
-/// A provider on the client's loop. `stop` before it ends.
+/// Provides credentials on the HTTP client's loop. Await `stop` before destroying it.
 class ChainCredentials final : public CredentialsProvider {
  public:
   struct Parts {

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "objstore/aws/limits.h"
+#include "objstore/aws/lower_case.h"
 #include "objstore/aws/sigv4.h"
 
 namespace weir::objstore::aws {
@@ -28,7 +29,7 @@ std::string without_space(std::string_view text) {
 std::string instance_endpoint(const Surroundings& in) {
   std::string url = variable(in, "AWS_EC2_METADATA_SERVICE_ENDPOINT");
   if (url.empty())
-    url = variable(in, "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE") == "IPv6"
+    url = lower(variable(in, "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE")) == "ipv6"
               ? "http://[fd00:ec2::254]"
               : "http://169.254.169.254";
   while (url.ends_with('/')) url.pop_back();
@@ -65,16 +66,18 @@ rt::Task<Result<http::ClientResponse>> InstanceSource::ask_some_times(http::Clie
 }
 
 rt::Task<Result<Credentials>> InstanceSource::fetch() {
-  if (variable(in_, "AWS_EC2_METADATA_DISABLED") == "true")
+  if (lower(variable(in_, "AWS_EC2_METADATA_DISABLED")) == "true")
     co_return fail(ErrorCode::not_found, "instance metadata: switched off by its variable");
   std::string endpoint = instance_endpoint(in_);
   http::ClientRequest token_request = metadata_request(endpoint + "/latest/api/token");
   token_request.method = http::Method::put;
   token_request.headers = {{"x-aws-ec2-metadata-token-ttl-seconds", "21600"}};
   auto token = co_await ask_some_times(std::move(token_request));
-  // Nobody there: this machine is none of Amazon's.
+  // No service answers, so this is not an EC2 instance.
   if (!token && token.error().is(ErrorCode::unavailable))
-    co_return fail(ErrorCode::not_found, "instance metadata: no answer from " + endpoint);
+    co_return fail(ErrorCode::not_found,
+                   "instance metadata: no answer from " + endpoint +
+                       " (a container on EC2 needs the instance's metadata hop limit set to 2)");
   if (!token) co_return std::unexpected(std::move(token).error());
   http::HeaderFields headers = {{"x-aws-ec2-metadata-token", without_space(token->text())}};
   std::string roles_url = endpoint + "/latest/meta-data/iam/security-credentials/";

@@ -2,6 +2,8 @@
 // token) and the container endpoint (ECS tasks, EKS pod identity).
 //
 // They answer not_found where there is no such service or where it has no role for us.
+//
+// Tests: sources_test.cc.
 #pragma once
 
 #include "objstore/aws/source.h"

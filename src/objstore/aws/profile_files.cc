@@ -1,9 +1,9 @@
 #include "objstore/aws/profile_files.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include "objstore/aws/limits.h"
+#include "objstore/aws/lower_case.h"
 
 namespace weir::objstore::aws {
 namespace {
@@ -14,13 +14,6 @@ std::string_view trim(std::string_view text) {
   while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
   while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
   return text;
-}
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return out;
 }
 
 /// What stands before " #" or " ;".
@@ -76,7 +69,7 @@ Result<ProfileBase> base_of_source(std::string_view profile, const std::string& 
   return wrong(profile, "credential_source is Environment, Ec2InstanceMetadata or EcsContainer");
 }
 
-/// What a profile without a role has of its own.
+/// Plans the credentials that a profile has without assuming a role.
 Result<void> plan_base(const ProfileFiles& files, std::string_view name,
                        const Properties& properties, ProfilePlan& plan) {
   plan.properties = properties;
@@ -103,7 +96,11 @@ Result<void> plan_base(const ProfileFiles& files, std::string_view name,
     plan.base = ProfileBase::process;
     return {};
   }
-  return fail(ErrorCode::not_found, "AWS profile '" + std::string(name) + "' has no credentials");
+  std::string why = has(properties, "login_session")
+                        ? "is one of `aws login`, which is not supported; use another whose "
+                          "credential_process is `aws configure export-credentials` for this one"
+                        : "has no credentials";
+  return fail(ErrorCode::not_found, "AWS profile '" + std::string(name) + "' " + why);
 }
 
 /// The roles are collected from the asked profile towards the base, so in reverse.

@@ -24,7 +24,7 @@ struct ProfileFiles {
   std::map<std::string, Properties, std::less<>> profiles;
   std::map<std::string, Properties, std::less<>> sso_sessions;
 
-  /// Error configuration with the number of the line, never with its text.
+  /// Parses a config file. A `configuration` error names the line's number, never its text.
   Result<void> add_config(std::string_view text);
   Result<void> add_credentials(std::string_view text);
 };
@@ -48,9 +48,9 @@ struct RoleStep {
 
 struct ProfilePlan {
   ProfileBase base = ProfileBase::keys;
-  /// Of the profile that is the base. For sso those of its session are added.
+  /// The properties of the base profile. For sso those of its session are added.
   Properties properties;
-  /// In order: the first is assumed with the base.
+  /// The roles to assume, in order; the first is assumed with the base credentials.
   std::vector<RoleStep> roles;
   std::string region;
 };

@@ -18,7 +18,7 @@ ErrorCode code_of(const ProfileFiles& files, std::string_view profile) {
   return plan ? ErrorCode::internal : plan.error().code;
 }
 
-TEST(ProfileFiles, ReadsBothFilesAndTheCredentialsFileWins) {
+TEST(ProfileFiles, reads_both_files_and_the_credentials_file_wins) {
   ProfileFiles files = files_of(
       "# a comment\r\n[default]\nregion = eu-west-1 ; where\ns3 =\n  max_concurrent = 3\n"
       "[profile dev]\naws_access_key_id = old\naws_secret_access_key=x\n[services a]\nb = c\n",
@@ -32,7 +32,7 @@ TEST(ProfileFiles, ReadsBothFilesAndTheCredentialsFileWins) {
   EXPECT_EQ(plan_of(files, "dev")->properties.at("aws_access_key_id"), "new");
 }
 
-TEST(ProfileFiles, ALineThatIsNothingIsNamedByNumberAndNotShown) {
+TEST(ProfileFiles, a_line_that_is_nothing_is_named_by_number_and_not_shown) {
   ProfileFiles files;
   auto added = files.add_config("[default]\nhunter2\n");
   ASSERT_FALSE(added);
@@ -41,7 +41,7 @@ TEST(ProfileFiles, ALineThatIsNothingIsNamedByNumberAndNotShown) {
   EXPECT_EQ(added.error().message.find("hunter2"), std::string::npos);
 }
 
-TEST(ProfileFiles, FollowsSourceProfilesToTheBase) {
+TEST(ProfileFiles, follows_source_profiles_to_the_base) {
   ProfileFiles files = files_of(
       "[profile outer]\nrole_arn = arn:2\nsource_profile = inner\nregion = us-west-2\n"
       "[profile inner]\nrole_arn = arn:1\nsource_profile = base\nexternal_id = e\n",
@@ -56,7 +56,7 @@ TEST(ProfileFiles, FollowsSourceProfilesToTheBase) {
   EXPECT_EQ(plan->region, "us-west-2");
 }
 
-TEST(ProfileFiles, AProfileMayBeItsOwnSource) {
+TEST(ProfileFiles, a_profile_may_be_its_own_source) {
   ProfileFiles files = files_of(
       "[profile me]\nrole_arn = arn:1\nsource_profile = me\naws_access_key_id = a\n"
       "aws_secret_access_key = b\n",
@@ -67,7 +67,7 @@ TEST(ProfileFiles, AProfileMayBeItsOwnSource) {
   EXPECT_EQ(plan->base, ProfileBase::keys);
 }
 
-TEST(ProfileFiles, ACircleIsAnError) {
+TEST(ProfileFiles, a_circle_is_an_error) {
   ProfileFiles files = files_of(
       "[profile a]\nrole_arn = x\nsource_profile = b\n[profile b]\nrole_arn = y\n"
       "source_profile = a\n",
@@ -75,7 +75,7 @@ TEST(ProfileFiles, ACircleIsAnError) {
   EXPECT_EQ(code_of(files, "a"), ErrorCode::configuration);
 }
 
-TEST(ProfileFiles, KnowsTheOtherBases) {
+TEST(ProfileFiles, knows_the_other_bases) {
   ProfileFiles files = files_of(
       "[profile p]\ncredential_process = /bin/helper --x\n"
       "[profile w]\nrole_arn = r\nweb_identity_token_file = /t\n"
@@ -94,7 +94,7 @@ TEST(ProfileFiles, KnowsTheOtherBases) {
   EXPECT_EQ(sso->properties.at("sso_region"), "eu-west-1");
 }
 
-TEST(ProfileFiles, SaysWhatIsWrong) {
+TEST(ProfileFiles, says_what_is_wrong) {
   ProfileFiles files = files_of(
       "[profile half]\naws_access_key_id = a\n[profile mfa]\nrole_arn = r\nmfa_serial = m\n"
       "source_profile = half\n[profile no]\nrole_arn = r\n[profile bad]\nrole_arn = r\n"

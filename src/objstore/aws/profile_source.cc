@@ -34,26 +34,22 @@ ProfileSource::ProfileSource(Surroundings in, std::string name, std::string regi
   if (!named_) name_ = "default";
 }
 
-rt::Task<Result<ProfileFiles>> ProfileSource::read_files() {
+rt::Task<Result<ProfileFiles>> ProfileSource::read_files(std::string& unread) {
   ProfileFiles files;
-  std::string home = variable(in_, "HOME");
-  std::string credentials_path = variable(in_, "AWS_SHARED_CREDENTIALS_FILE");
-  if (credentials_path.empty()) credentials_path = home + "/.aws/credentials";
-  std::string config_path = variable(in_, "AWS_CONFIG_FILE");
-  if (config_path.empty()) config_path = home + "/.aws/config";
-  auto credentials = co_await read_small_file(in_, credentials_path);
-  if (!credentials && !credentials.error().is(ErrorCode::not_found))
-    co_return std::unexpected(std::move(credentials).error());
-  if (credentials) {
-    auto added = files.add_credentials(*credentials);
-    if (!added) co_return with_context(added.error(), credentials_path);
-  }
-  auto config = co_await read_small_file(in_, config_path);
-  if (!config && !config.error().is(ErrorCode::not_found))
-    co_return std::unexpected(std::move(config).error());
-  if (config) {
-    auto added = files.add_config(*config);
-    if (!added) co_return with_context(added.error(), config_path);
+  FileReader reader{in_.client.loop(), in_.workers, in_.files};
+  for (bool config : {false, true}) {
+    std::string path = variable(in_, config ? "AWS_CONFIG_FILE" : "AWS_SHARED_CREDENTIALS_FILE");
+    bool named = !path.empty();
+    if (!named) path = variable(in_, "HOME") + (config ? "/.aws/config" : "/.aws/credentials");
+    auto text = co_await (named ? read_small_file(reader, path) : read_usual_file(reader, path));
+    if (!text && !text.error().is(ErrorCode::not_found))
+      co_return std::unexpected(std::move(text).error());
+    if (!text) {
+      unread += " (" + text.error().message + ")";
+      continue;
+    }
+    auto added = config ? files.add_config(*text) : files.add_credentials(*text);
+    if (!added) co_return with_context(added.error(), path);
   }
   co_return files;
 }
@@ -100,11 +96,13 @@ rt::Task<Result<Credentials>> ProfileSource::base_credentials(const ProfilePlan&
 }
 
 rt::Task<Result<Credentials>> ProfileSource::fetch() {
-  auto files = co_await read_files();
+  std::string unread;
+  auto files = co_await read_files(unread);
   if (!files) co_return std::unexpected(std::move(files).error());
   auto plan = plan_of(*files, name_);
   if (!plan) {
     Error error = std::move(plan).error();
+    if (error.is(ErrorCode::not_found)) error.message += unread;
     if (named_) error.code = ErrorCode::configuration;
     co_return std::unexpected(std::move(error));
   }
@@ -116,7 +114,7 @@ rt::Task<Result<Credentials>> ProfileSource::fetch() {
   }
   if (credentials) co_return credentials;
   Error error = std::move(credentials).error();
-  // The profile says that there are some.
+  // The profile promises credentials, so their absence is a configuration error.
   if (error.is(ErrorCode::not_found)) error.code = ErrorCode::configuration;
   co_return with_context(std::move(error), describe());
 }

@@ -1,10 +1,10 @@
 #include "objstore/aws/sigv4.h"
 
 #include <algorithm>
-#include <cctype>
 #include <vector>
 
 #include "crypto/digest.h"
+#include "objstore/aws/lower_case.h"
 
 namespace weir::objstore::aws {
 namespace {
@@ -19,10 +19,13 @@ struct Url {
 
 Url split(std::string_view text) {
   Url url;
+  std::string_view default_port = text.starts_with("https://") ? ":443" : ":80";
   std::size_t scheme = text.find("://");
   if (scheme != std::string_view::npos) text.remove_prefix(scheme + 3);
   std::size_t end = std::min(text.find_first_of("/?"), text.size());
   url.host = text.substr(0, end);
+  // The Host field is sent without the default port.
+  if (url.host.ends_with(default_port)) url.host.remove_suffix(default_port.size());
   text.remove_prefix(end);
   std::size_t question = std::min(text.find('?'), text.size());
   url.path = text.substr(0, question);
@@ -59,13 +62,6 @@ std::string canonical_value(std::string_view value) {
     out.push_back(space ? ' ' : c);
   }
   if (out.ends_with(' ')) out.pop_back();
-  return out;
-}
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   return out;
 }
 

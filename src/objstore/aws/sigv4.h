@@ -24,10 +24,10 @@ std::string payload_hash(const BytesChain& body);
 struct Signing {
   const Credentials& credentials;
   std::string_view region;
-  /// "s3", "s3express", "sts".
+  /// The service to sign for: "s3", "s3express" or "sts".
   std::string_view service;
   WallMillis now{};
-  /// payload_hash or kUnsignedPayload.
+  /// The result of payload_hash, or kUnsignedPayload.
   std::string_view payload;
   /// Whether the payload's hash is sent as x-amz-content-sha256, too. S3 demands it.
   bool send_payload_hash = true;
@@ -38,12 +38,12 @@ struct Signing {
 /// once for a request; each attempt signs anew.
 void sign(http::ClientRequest& request, const Signing& signing);
 
+enum class Slash : unsigned char { escape, keep };
 /// `text` with everything but letters, digits and "-._~" escaped; slashes too, unless they are
 /// kept.
-enum class Slash : unsigned char { escape, keep };
 std::string uri_escape(std::string_view text, Slash slash = Slash::escape);
 
-/// "20150830T123600Z".
+/// Formats a time as "20150830T123600Z".
 std::string signing_time(WallMillis now);
 
 }  // namespace weir::objstore::aws

@@ -224,7 +224,7 @@ const std::vector<Vector> kSuite = {
      "85d96828115b5dc0cfc3bd16ad9e210dd772bbebba041836c64533a82be05ead"},
 };
 
-TEST(SigV4, GivesThePublishedSignatures) {
+TEST(SigV4, gives_the_published_signatures) {
   for (const Vector& vector : kSuite)
     EXPECT_EQ(suite_signature(vector), vector.signature) << vector.name;
 }
@@ -237,7 +237,7 @@ struct Example {
   std::string signature;
 };
 
-TEST(SigV4, GivesTheSignaturesOfTheS3Reference) {
+TEST(SigV4, gives_the_signatures_of_the_s3_reference) {
   using http::Method;
   const std::vector<Example> examples = {
       {Method::get,
@@ -282,7 +282,7 @@ TEST(SigV4, GivesTheSignaturesOfTheS3Reference) {
   }
 }
 
-TEST(SigV4, SendsScopeNamesAndTokenButNeverTheKey) {
+TEST(SigV4, sends_scope_names_and_token_but_never_the_key) {
   Credentials credentials{.access_key_id = "AKID",
                           .secret_access_key = Secret("very-secret"),
                           .session_token = Secret("token"),
@@ -308,7 +308,7 @@ TEST(SigV4, SendsScopeNamesAndTokenButNeverTheKey) {
     EXPECT_EQ(value.find("very-secret"), std::string::npos) << name;
 }
 
-TEST(SigV4, EverythingSignedChangesTheSignature) {
+TEST(SigV4, everything_signed_changes_the_signature) {
   Credentials credentials{.access_key_id = "A",
                           .secret_access_key = Secret("s"),
                           .session_token = {},
@@ -341,17 +341,30 @@ TEST(SigV4, EverythingSignedChangesTheSignature) {
   EXPECT_NE(signature({.header = "w"}), base);
 }
 
-TEST(SigV4, EscapesOncePerByte) {
+TEST(SigV4, escapes_once_per_byte) {
   EXPECT_EQ(uri_escape("aZ09-._~"), "aZ09-._~");
   EXPECT_EQ(uri_escape("a/b c+d%\xc3\xa9"), "a%2Fb%20c%2Bd%25%C3%A9");
   EXPECT_EQ(uri_escape("a/b c", Slash::keep), "a/b%20c");
 }
 
-TEST(SigV4, WritesTimesOfAnyYear) {
+TEST(SigV4, writes_times_of_any_year) {
   EXPECT_EQ(signing_time(WallMillis{0}), "19700101T000000Z");
   EXPECT_EQ(signing_time(WallMillis{951'782'399'999}), "20000228T235959Z");
   EXPECT_EQ(signing_time(WallMillis{951'782'400'000}), "20000229T000000Z");
   EXPECT_EQ(signing_time(WallMillis{4'102'444'799'000}), "20991231T235959Z");
+}
+
+TEST(SigV4, the_default_port_is_no_part_of_the_host) {
+  Credentials credentials{.access_key_id = "a", .secret_access_key = Secret("s")};
+  auto signature = [&](std::string url) {
+    http::ClientRequest request{.url = std::move(url)};
+    sign(request, {.credentials = credentials, .region = "r", .service = "s3", .payload = "x"});
+    return signature_of(request);
+  };
+  EXPECT_EQ(signature("https://h:443/p"), signature("https://h/p"));
+  EXPECT_EQ(signature("http://[::1]:80/p"), signature("http://[::1]/p"));
+  EXPECT_NE(signature("http://h:443/p"), signature("http://h/p"));
+  EXPECT_NE(signature("http://h:8080/p"), signature("http://h/p"));
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ class SourcesTest : public testing::Test {
   std::string source_;
 };
 
-TEST_F(SourcesTest, TheUrlWinsOverEverything) {
+TEST_F(SourcesTest, the_url_wins_over_everything) {
   variables_["AWS_ACCESS_KEY_ID"] = "env";
   variables_["AWS_SECRET_ACCESS_KEY"] = "hunter2";
   auto url = parse_store_url("s3://b?access_key_id=a&secret_access_key=hunter2", {});
@@ -84,7 +84,7 @@ TEST_F(SourcesTest, TheUrlWinsOverEverything) {
   }
 }
 
-TEST_F(SourcesTest, TheEnvironmentComesFirstInTheChain) {
+TEST_F(SourcesTest, the_environment_comes_first_in_the_chain) {
   write("/home/a/.aws/credentials", "[default]\naws_access_key_id=f\naws_secret_access_key=x\n");
   variables_["AWS_ACCESS_KEY_ID"] = "env";
   EXPECT_EQ(fetch().error().code, ErrorCode::configuration) << "half a pair is a mistake";
@@ -97,7 +97,7 @@ TEST_F(SourcesTest, TheEnvironmentComesFirstInTheChain) {
   EXPECT_FALSE(got->expires_at);
 }
 
-TEST_F(SourcesTest, WithoutAnyTheErrorSaysWhatWasTried) {
+TEST_F(SourcesTest, without_any_the_error_says_what_was_tried) {
   auto got = fetch();
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error().code, ErrorCode::configuration);
@@ -105,7 +105,7 @@ TEST_F(SourcesTest, WithoutAnyTheErrorSaysWhatWasTried) {
     EXPECT_NE(got.error().message.find(word), std::string::npos) << got.error().message;
 }
 
-TEST_F(SourcesTest, AProfileByItsName) {
+TEST_F(SourcesTest, a_profile_by_its_name) {
   write("/home/a/.aws/credentials", "[dev]\naws_access_key_id=f\naws_secret_access_key=x\n");
   variables_["AWS_PROFILE"] = "dev";
   EXPECT_EQ(fetch()->access_key_id, "f");
@@ -119,7 +119,7 @@ TEST_F(SourcesTest, AProfileByItsName) {
   EXPECT_EQ(fetch()->access_key_id, "g");
 }
 
-TEST_F(SourcesTest, RolesAreAssumedOneAfterAnother) {
+TEST_F(SourcesTest, roles_are_assumed_one_after_another) {
   write("/home/a/.aws/config",
         "[profile outer]\nrole_arn=arn:two\nsource_profile=inner\nregion=eu-west-1\n"
         "[profile inner]\nrole_arn=arn:one\nsource_profile=base\nexternal_id=e+1\n"
@@ -138,7 +138,7 @@ TEST_F(SourcesTest, RolesAreAssumedOneAfterAnother) {
   EXPECT_EQ(client_.sent_header(1, "x-amz-security-token"), "t");
 }
 
-TEST_F(SourcesTest, StsSaysWhyItRefuses) {
+TEST_F(SourcesTest, sts_says_why_it_refuses) {
   write("/home/a/.aws/config",
         "[profile r]\nrole_arn=arn:one\nsource_profile=b\n[profile b]\naws_access_key_id=A\n"
         "aws_secret_access_key=hunter2\n");
@@ -156,7 +156,7 @@ TEST_F(SourcesTest, StsSaysWhyItRefuses) {
   EXPECT_EQ(fetch({.profile = "r"}).error().code, ErrorCode::unavailable);
 }
 
-TEST_F(SourcesTest, WebIdentityAsEksSetsItUp) {
+TEST_F(SourcesTest, web_identity_as_eks_sets_it_up) {
   write("/var/token", "eyJ.token\n");
   variables_["AWS_WEB_IDENTITY_TOKEN_FILE"] = "/var/token";
   variables_["AWS_ROLE_ARN"] = "arn:r";
@@ -172,7 +172,7 @@ TEST_F(SourcesTest, WebIdentityAsEksSetsItUp) {
   EXPECT_EQ(fetch().error().code, ErrorCode::configuration);
 }
 
-TEST_F(SourcesTest, AHelperProgram) {
+TEST_F(SourcesTest, a_helper_program) {
   write("/home/a/.aws/config", "[default]\ncredential_process = helper --as me\n");
   commands_.answer = R"({"Version":1,"AccessKeyId":"P","SecretAccessKey":"hunter2"})";
   auto got = fetch();
@@ -185,7 +185,7 @@ TEST_F(SourcesTest, AHelperProgram) {
   EXPECT_EQ(fetch().error().code, ErrorCode::configuration);
 }
 
-TEST_F(SourcesTest, TheTokenOfAnSsoLogin) {
+TEST_F(SourcesTest, the_token_of_an_sso_login) {
   write("/home/a/.aws/config",
         "[default]\nsso_session=mine\nsso_account_id=123\nsso_role_name=ad min\n"
         "[sso-session mine]\nsso_region=eu-west-1\nsso_start_url=https://x\n");
@@ -205,7 +205,18 @@ TEST_F(SourcesTest, TheTokenOfAnSsoLogin) {
   EXPECT_EQ(client_.sent_header(0, "x-amz-sso_bearer_token"), "sso-token");
 }
 
-TEST_F(SourcesTest, AnEcsTask) {
+TEST_F(SourcesTest, sso_is_asked_in_the_partition_of_its_region) {
+  write("/home/a/.aws/config",
+        "[default]\nsso_session=mine\nsso_account_id=123\nsso_role_name=admin\n"
+        "[sso-session mine]\nsso_region=cn-north-1\nsso_start_url=https://x\n");
+  write("/home/a/.aws/sso/cache/" + to_hex(crypto::sha1(as_bytes("mine"))) + ".json",
+        R"({"accessToken":"sso-token","expiresAt":"2999-01-01T00:00:00Z"})");
+  client_.answer(403);
+  EXPECT_FALSE(fetch());
+  EXPECT_TRUE(url(0).starts_with("https://portal.sso.cn-north-1.amazonaws.com.cn/")) << url(0);
+}
+
+TEST_F(SourcesTest, an_ecs_task) {
   variables_["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"] = "/v2/credentials/x";
   client_.answer(200, kMetadataAnswer);
   EXPECT_EQ(fetch()->access_key_id, "AKID");
@@ -213,7 +224,7 @@ TEST_F(SourcesTest, AnEcsTask) {
   EXPECT_FALSE(client_.requests[0].use_proxy);
 }
 
-TEST_F(SourcesTest, AnEksPodIdentityWithItsTokenFile) {
+TEST_F(SourcesTest, an_eks_pod_identity_with_its_token_file) {
   variables_["AWS_CONTAINER_CREDENTIALS_FULL_URI"] = "http://169.254.170.23/v1/credentials";
   variables_["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"] = "/var/pod-token";
   write("/var/pod-token", "pod-token\n");
@@ -224,7 +235,7 @@ TEST_F(SourcesTest, AnEksPodIdentityWithItsTokenFile) {
   EXPECT_EQ(fetch().error().code, ErrorCode::configuration) << "never to strangers over http";
 }
 
-TEST_F(SourcesTest, OnlyOurOwnMachineIsAskedOverPlainHttp) {
+TEST_F(SourcesTest, only_our_own_machine_is_asked_over_plain_http) {
   for (const char* good : {"https://example.com/x", "http://localhost/", "http://127.0.0.1:80/x",
                            "http://[::1]:8080/", "http://169.254.170.2/x"})
     EXPECT_TRUE(is_trusted_endpoint(good)) << good;
@@ -266,7 +277,7 @@ class MetadataFake {
   bool has_role = true;
 };
 
-TEST_F(SourcesTest, AnInstanceWithARole) {
+TEST_F(SourcesTest, an_instance_with_a_role) {
   variables_.erase("AWS_EC2_METADATA_DISABLED");
   MetadataFake metadata;
   metadata.slow_starts = 2;
@@ -281,7 +292,7 @@ TEST_F(SourcesTest, AnInstanceWithARole) {
   EXPECT_NE(got.error().message.find("has no role"), std::string::npos);
 }
 
-TEST_F(SourcesTest, AMachineWithoutMetadataIsFoundOutInAFewSeconds) {
+TEST_F(SourcesTest, a_machine_without_metadata_is_found_out_in_a_few_seconds) {
   variables_.erase("AWS_EC2_METADATA_DISABLED");
   client_.handler = [](const http::ClientRequest&) -> Result<http::ClientResponse> {
     return fail(ErrorCode::timed_out, "no answer");
@@ -290,6 +301,61 @@ TEST_F(SourcesTest, AMachineWithoutMetadataIsFoundOutInAFewSeconds) {
   MonoTime begin = runner_.loop().now();
   EXPECT_EQ(fetch().error().code, ErrorCode::configuration);
   EXPECT_LT(runner_.loop().now() - begin, 10s);
+}
+
+TEST_F(SourcesTest, silence_of_instance_metadata_names_the_hop_limit) {
+  variables_["AWS_EC2_METADATA_DISABLED"] = "false";
+  client_.handler = [](const http::ClientRequest&) { return fail(ErrorCode::timed_out, "none"); };
+  EXPECT_TRUE(fetch().error().message.contains("hop limit"));
+}
+
+TEST_F(SourcesTest, variables_of_instance_metadata_count_in_any_case) {
+  client_.handler = [](const http::ClientRequest&) { return http::FakeClient::response(403); };
+  variables_["AWS_EC2_METADATA_DISABLED"] = "TRUE";
+  EXPECT_FALSE(fetch());
+  EXPECT_TRUE(client_.requests.empty());
+  variables_.erase("AWS_EC2_METADATA_DISABLED");
+  variables_["AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"] = "ipv6";
+  EXPECT_FALSE(fetch());
+  EXPECT_TRUE(url(0).starts_with("http://[fd00:ec2::254]/"));
+}
+
+TEST_F(SourcesTest, a_file_that_cannot_be_opened_is_passed_over_unless_somebody_named_it) {
+  write("/home/a/.aws/credentials/in-a-directory", "x");
+  std::string said = fetch().error().message;
+  EXPECT_TRUE(said.starts_with("no AWS credentials found")) << said;
+  EXPECT_TRUE(said.contains("/home/a/.aws/credentials")) << said;
+  variables_["AWS_CONTAINER_CREDENTIALS_FULL_URI"] = "http://localhost/";
+  client_.answer(200, kMetadataAnswer);
+  EXPECT_TRUE(fetch());
+  variables_["AWS_SHARED_CREDENTIALS_FILE"] = "/home/a/.aws/credentials";
+  EXPECT_FALSE(fetch());
+}
+
+TEST_F(SourcesTest, a_profile_of_aws_login_is_told_the_way_out) {
+  write("/home/a/.aws/config", "[default]\nlogin_session=arn:me\n");
+  EXPECT_TRUE(fetch().error().message.contains("export-credentials"));
+}
+
+TEST_F(SourcesTest, sts_is_asked_where_partition_options_and_variables_say) {
+  write("/var/token", "t");
+  variables_["AWS_WEB_IDENTITY_TOKEN_FILE"] = "/var/token";
+  variables_["AWS_ROLE_ARN"] = "arn:r";
+  auto asked = [&](std::string region) {
+    client_.answer(200, sts_answer("AssumeRoleWithWebIdentity", "A"));
+    EXPECT_TRUE(fetch({.region = std::move(region)}));
+    return client_.requests.back().url;
+  };
+  EXPECT_EQ(asked("eusc-de-east-1"), "https://sts.eusc-de-east-1.amazonaws.eu/");
+  in_.endpoints = {.dual_stack = true};
+  EXPECT_EQ(asked("eu-west-1"), "https://sts.eu-west-1.api.aws/");
+  in_.endpoints = {.fips = true};
+  EXPECT_EQ(asked("us-east-2"), "https://sts-fips.us-east-2.amazonaws.com/");
+  EXPECT_EQ(asked("us-gov-west-1"), "https://sts.us-gov-west-1.amazonaws.com/");
+  variables_["AWS_ENDPOINT_URL"] = "http://localhost:4566/";
+  EXPECT_EQ(asked("eu-west-1"), "http://localhost:4566/");
+  variables_["AWS_ENDPOINT_URL_STS"] = "http://localhost:1/";
+  EXPECT_EQ(asked("eu-west-1"), "http://localhost:1/");
 }
 
 }  // namespace

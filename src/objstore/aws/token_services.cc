@@ -66,17 +66,24 @@ rt::Task<Result<Credentials>> ask_sts(http::Client& client, http::ClientRequest 
 
 std::string session_or_default(const std::string& name) { return name.empty() ? "weir" : name; }
 
+/// The endpoint in the service's own variable, else in that of all services; empty if neither is
+/// set.
+std::string named_endpoint(const Surroundings& in, std::string_view own) {
+  std::string url = variable(in, own);
+  return url.empty() ? variable(in, "AWS_ENDPOINT_URL") : url;
+}
+
 }  // namespace
 
 StsPlace sts_place(const Surroundings& in, std::string_view region) {
-  StsPlace place{variable(in, "AWS_ENDPOINT_URL_STS"), std::string(region)};
+  StsPlace place{named_endpoint(in, "AWS_ENDPOINT_URL_STS"), std::string(region)};
   if (place.region.empty()) place.region = variable(in, "AWS_REGION");
   if (place.region.empty()) place.region = variable(in, "AWS_DEFAULT_REGION");
   bool global = place.region.empty();
   if (global) place.region = "us-east-1";
   if (!place.url.empty()) return place;
-  std::string domain = place.region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com";
-  place.url = "https://sts" + (global ? "" : "." + place.region) + domain + "/";
+  place.url = global ? "https://sts.amazonaws.com/"
+                     : endpoint_of(TokenService::sts, place.region, in.endpoints) + "/";
   return place;
 }
 
@@ -120,7 +127,8 @@ rt::Task<Result<Credentials>> sso_credentials(const Surroundings& in, Properties
   const std::string& key = session.empty() ? profile["sso_start_url"] : session;
   std::string name = to_hex(crypto::sha1(as_bytes(key)));
   std::string path = variable(in, "HOME") + "/.aws/sso/cache/" + name + ".json";
-  std::string remedy = "; run `aws sso login` for this profile";
+  std::string remedy =
+      "; run `aws sso login` for this profile; a broker does not renew it, see docs/stores.md";
   auto text = co_await read_small_file(in, path);
   if (!text) co_return fail(ErrorCode::configuration, "SSO: no cached token in " + path + remedy);
   auto cached = http::JsonFields::parse(*text);
@@ -129,8 +137,11 @@ rt::Task<Result<Credentials>> sso_credentials(const Surroundings& in, Properties
   std::string token(cached->text("accessToken"));
   if (token.empty() || !expiry || *expiry <= in.client.loop().wall_now())
     co_return fail(ErrorCode::configuration, "SSO: the token in " + path + " has expired" + remedy);
-  std::string endpoint = variable(in, "AWS_ENDPOINT_URL_SSO");
-  if (endpoint.empty()) endpoint = "https://portal.sso." + profile["sso_region"] + ".amazonaws.com";
+  std::string endpoint = named_endpoint(in, "AWS_ENDPOINT_URL_SSO");
+  while (endpoint.ends_with('/')) endpoint.pop_back();
+  if (endpoint.empty())
+    endpoint = endpoint_of(TokenService::sso, profile["sso_region"],
+                           {.dual_stack = in.endpoints.dual_stack});
   http::ClientRequest request;
   request.url = endpoint +
                 "/federation/credentials?role_name=" + uri_escape(profile["sso_role_name"]) +

@@ -1,4 +1,6 @@
 // Requests for temporary credentials: STS (AssumeRole, AssumeRoleWithWebIdentity) and SSO.
+//
+// Tests: sources_test.cc.
 #pragma once
 
 #include "objstore/aws/profile_files.h"
@@ -6,7 +8,8 @@
 
 namespace weir::objstore::aws {
 
-/// Where STS is: AWS_ENDPOINT_URL_STS, else the one of the region, else the global one.
+/// Where STS is: AWS_ENDPOINT_URL_STS or AWS_ENDPOINT_URL, else the one of the region, else the
+/// global one.
 struct StsPlace {
   std::string url;
   std::string region;

@@ -30,7 +30,7 @@ class SimFileHarness final : public StoreHarness {
   std::vector<std::unique_ptr<FileStore>> stores_;
 };
 
-/// Every object passes the page cache by, or none does.
+/// Either every object bypasses the page cache, or none does.
 constexpr std::size_t kDirectAlways = 1;
 
 template <class Harness, std::size_t kDirectBytesMin>

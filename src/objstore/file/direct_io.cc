@@ -26,7 +26,7 @@ class ChainReader {
  public:
   explicit ChainReader(const BytesChain& chain) : parts_(chain.parts()) {}
 
-  /// Fills `into`; so much must be left.
+  /// Fills `into`; the chain must have that many bytes left.
   void fill(MutableBytes into) {
     while (!into.empty()) {
       Bytes rest = parts_[index_].view().subspan(offset_);
@@ -106,6 +106,7 @@ Result<SharedBytes> read_direct(rt::File& file, std::uint64_t offset, std::size_
 }
 
 Result<SharedBytes> read_cached(rt::File& file, std::uint64_t offset, std::size_t length) {
+  WEIR_TRY(file.set_caching(rt::Caching::on));
   Buffer buffer = Buffer::make(length);
   Result<std::size_t> got = file.read_at(offset, buffer.data());
   if (!got) return std::unexpected(std::move(got).error());

@@ -36,7 +36,7 @@ class StagingMemory {
     StagingMemory& owner_;
     Buffer buffer_;
   };
-  /// Ends before this object.
+  /// Lends a staging buffer. The loan must end before this object does.
   Loan borrow();
 
  private:
@@ -48,9 +48,10 @@ class StagingMemory {
 /// file system cannot; some of it may have been written.
 Result<void> write_direct(rt::File& file, const BytesChain& body, MutableBytes staging);
 
-/// `length` bytes at `offset`, less if the file ends before. `unsupported` as above.
+/// Reads `length` bytes at `offset`, or fewer if the file ends first. Fails with `unsupported` if
+/// the file system has no direct I/O.
 Result<SharedBytes> read_direct(rt::File& file, std::uint64_t offset, std::size_t length);
-/// The same through the page cache.
+/// Reads like `read_direct`, but through the page cache.
 Result<SharedBytes> read_cached(rt::File& file, std::uint64_t offset, std::size_t length);
 
 }  // namespace weir::objstore

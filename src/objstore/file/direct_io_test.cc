@@ -5,6 +5,7 @@
 
 #include "base/narrow.h"
 #include "objstore/conformance_harness.h"
+#include "objstore/etag.h"
 #include "objstore/file/file_tree.h"
 #include "objstore/limits.h"
 #include "rt/sim/file_system.h"
@@ -53,7 +54,7 @@ constexpr std::array<std::size_t, 11> kLengths = {0,
                                                   kFileStagingBytes + 1,
                                                   3 * kFileStagingBytes + 4'097};
 
-TEST_P(AnyFileSystem, ObjectsOfAnyLengthComeBackWholeAndInRanges) {
+TEST_P(AnyFileSystem, objects_of_any_length_come_back_whole_and_in_ranges) {
   disk().set_direct(GetParam());
   for (std::size_t length : kLengths) {
     SCOPED_TRACE("length " + std::to_string(length));
@@ -76,7 +77,7 @@ TEST_P(AnyFileSystem, ObjectsOfAnyLengthComeBackWholeAndInRanges) {
   }
 }
 
-TEST_P(AnyFileSystem, AReaderFallsBackAsAWriterDoes) {
+TEST_P(AnyFileSystem, a_reader_falls_back_as_a_writer_does) {
   std::string body = pattern_bytes(300'001, 1);
   ASSERT_TRUE(open(kDirectNever)->put("a", cut(body)));
   disk().set_direct(GetParam());
@@ -85,10 +86,20 @@ TEST_P(AnyFileSystem, AReaderFallsBackAsAWriterDoes) {
   EXPECT_EQ(tree->direct_refused(), GetParam() != Direct::works);
 }
 
+TEST_P(AnyFileSystem, the_head_of_a_large_object_with_a_short_tail_is_read) {
+  disk().set_direct(GetParam());
+  auto tree = open(kFileDirectBytesMin);
+  BytesChain body = cut(pattern_bytes(kFileDirectBytesMin + 5'218, 1));
+  ASSERT_TRUE(tree->put("a", body));
+  auto info = tree->head("a");
+  ASSERT_TRUE(info) << describe(info.error());
+  EXPECT_EQ(info->etag, etag_of(body));
+}
+
 INSTANTIATE_TEST_SUITE_P(DirectIo, AnyFileSystem,
                          testing::Values(Direct::works, Direct::refuses_transfers, Direct::never));
 
-TEST_F(DirectIoTest, OnlyLargeObjectsPassThePageCacheBy) {
+TEST_F(DirectIoTest, only_large_objects_pass_the_page_cache_by) {
   disk().set_direct(Direct::never);
   auto tree = open(100'000);
   ASSERT_TRUE(tree->put("a", cut(std::string(99'999, 'x'))));
@@ -97,7 +108,7 @@ TEST_F(DirectIoTest, OnlyLargeObjectsPassThePageCacheBy) {
   EXPECT_TRUE(tree->direct_refused());
 }
 
-TEST_F(DirectIoTest, AWriteThatStopsAnywhereAppliesNothing) {
+TEST_F(DirectIoTest, a_write_that_stops_anywhere_applies_nothing) {
   auto tree = open(1);
   std::string before(5'000, 'o'), body(kFileStagingBytes + 5'000, 'n');
   ASSERT_TRUE(tree->put("a", cut(before)));
@@ -117,7 +128,7 @@ TEST_F(DirectIoTest, AWriteThatStopsAnywhereAppliesNothing) {
   EXPECT_FALSE(tree->direct_refused());
 }
 
-TEST_F(DirectIoTest, AFullDiskIsNoRefusal) {
+TEST_F(DirectIoTest, a_full_disk_is_no_refusal) {
   auto tree = open(1);
   disk().set_capacity(disk().used() + 8'192);
   auto full = tree->put("a", cut(std::string(100'000, 'x')));
@@ -127,7 +138,7 @@ TEST_F(DirectIoTest, AFullDiskIsNoRefusal) {
   EXPECT_TRUE(tree->get("a").error().is(ErrorCode::not_found));
 }
 
-TEST(StagingMemoryTest, KeepsAFewForReuse) {
+TEST(StagingMemoryTest, keeps_a_few_for_reuse) {
   StagingMemory staging;
   MutableBytes first;
   {

@@ -22,7 +22,7 @@ class FileTreeTest : public testing::Test {
   SimRunner runner_{3};
 };
 
-TEST_F(FileTreeTest, LeavesNoTemporaryFilesBehind) {
+TEST_F(FileTreeTest, leaves_no_temporary_files_behind) {
   auto tree = open();
   ASSERT_TRUE(tree->put("a/b", chain_of("x")));
   ASSERT_TRUE(tree->put_if_absent("a/c", chain_of("x")));
@@ -30,7 +30,7 @@ TEST_F(FileTreeTest, LeavesNoTemporaryFilesBehind) {
   EXPECT_EQ(temporary_files(), 1u);  // its lock
 }
 
-TEST_F(FileTreeTest, OpeningRemovesTheFilesOfDeadTreesButNotOfLivingOnes) {
+TEST_F(FileTreeTest, opening_removes_the_files_of_dead_trees_but_not_of_living_ones) {
   auto living = open();
   auto dead = open();
   // A put that is stopped after its file was made: the call after it fails, and the removal, too.
@@ -45,7 +45,7 @@ TEST_F(FileTreeTest, OpeningRemovesTheFilesOfDeadTreesButNotOfLivingOnes) {
   EXPECT_EQ(temporary_files(), 3u);  // the living one's lock and file, our lock
 }
 
-TEST_F(FileTreeTest, ReadOnlyMakesNothingAndRefusesToWrite) {
+TEST_F(FileTreeTest, read_only_makes_nothing_and_refuses_to_write) {
   auto writer = open();
   ASSERT_TRUE(writer->put("a/b", chain_of("x")));
   std::size_t before = temporary_files();
@@ -61,7 +61,7 @@ TEST_F(FileTreeTest, ReadOnlyMakesNothingAndRefusesToWrite) {
   EXPECT_TRUE(writer->get("a/b"));
 }
 
-TEST_F(FileTreeTest, AFullDiskAppliesNothing) {
+TEST_F(FileTreeTest, a_full_disk_applies_nothing) {
   auto tree = open();
   ASSERT_TRUE(tree->put("a", chain_of("old")));
   disk().set_capacity(disk().used() + 8'192);
@@ -72,7 +72,7 @@ TEST_F(FileTreeTest, AFullDiskAppliesNothing) {
   EXPECT_EQ(temporary_files(), 1u);
 }
 
-TEST_F(FileTreeTest, AnErrorAfterTheNameIsSetIsUnclearAndBeforeItIsNot) {
+TEST_F(FileTreeTest, an_error_after_the_name_is_set_is_unclear_and_before_it_is_not) {
   auto tree = open();
   ASSERT_TRUE(tree->put("d/a", chain_of("old")));
   for (std::uint64_t calls = 0;; ++calls) {
@@ -100,7 +100,7 @@ TEST_F(FileTreeTest, AnErrorAfterTheNameIsSetIsUnclearAndBeforeItIsNot) {
   }
 }
 
-TEST_F(FileTreeTest, WhatWasAnsweredSurvivesAPowerLoss) {
+TEST_F(FileTreeTest, what_was_answered_survives_a_power_loss) {
   constexpr int kRounds = 300;
   for (int round = 0; round < kRounds; ++round) {
     SCOPED_TRACE("round " + std::to_string(round));
@@ -139,7 +139,7 @@ TEST_F(FileTreeTest, WhatWasAnsweredSurvivesAPowerLoss) {
 }
 
 // The canary of the test above: without syncs it must find losses.
-TEST_F(FileTreeTest, WithoutSyncsAPowerLossDoesTakeSomething) {
+TEST_F(FileTreeTest, without_syncs_a_power_loss_does_take_something) {
   int losses = 0;
   for (std::uint64_t round = 0; round < 30; ++round) {
     rt::sim::SimWorld world(round + 1);
@@ -162,7 +162,7 @@ TEST_F(FileTreeTest, WithoutSyncsAPowerLossDoesTakeSomething) {
   EXPECT_GT(losses, 0);
 }
 
-TEST_F(FileTreeTest, GivesUpWhenTheLockOfConditionalReplacesStaysHeld) {
+TEST_F(FileTreeTest, gives_up_when_the_lock_of_conditional_replaces_stays_held) {
   auto tree = open();
   std::string etag = tree->put_if_absent("f", chain_of("one")).value();
   auto holder = files().open("/s/.lock", rt::OpenMode::create_or_open);
@@ -178,7 +178,7 @@ TEST_F(FileTreeTest, GivesUpWhenTheLockOfConditionalReplacesStaysHeld) {
   EXPECT_TRUE(run_one(runner_, store.put_if_match("f", chain_of("two"), etag)));
 }
 
-TEST_F(FileTreeTest, ARootThatIsReplacedUnderUsTakesNothingMore) {
+TEST_F(FileTreeTest, a_root_that_is_replaced_under_us_takes_nothing_more) {
   auto tree = open();
   ASSERT_TRUE(tree->put("a/b", chain_of("x")));
   auto lock = files().list("/s/.tmp")->front().name;
@@ -196,7 +196,7 @@ TEST_F(FileTreeTest, ARootThatIsReplacedUnderUsTakesNothingMore) {
   }
 }
 
-TEST_F(FileTreeTest, ADirectoryThatVanishedIsMadeAgain) {
+TEST_F(FileTreeTest, a_directory_that_vanished_is_made_again) {
   auto tree = open();
   ASSERT_TRUE(tree->put("data/00/a", chain_of("x")));
   ASSERT_TRUE(tree->remove({"data/00/a"}).empty());
@@ -205,7 +205,7 @@ TEST_F(FileTreeTest, ADirectoryThatVanishedIsMadeAgain) {
   EXPECT_EQ(as_text(tree->get("data/00/b")->view()), "y");
 }
 
-TEST(FileStoreKind, NamesNetworkFileSystems) {
+TEST(FileStoreKind, names_network_file_systems) {
   EXPECT_TRUE(is_network_file_system("nfs"));
   EXPECT_TRUE(is_network_file_system("cifs"));
   EXPECT_FALSE(is_network_file_system("ext4"));

@@ -73,7 +73,6 @@ Result<SharedBytes> FileTree::read_object(OpenObject& object, std::uint64_t offs
     if (!bytes && bytes.error().is(ErrorCode::unsupported)) {
       direct_refused_ = true;
       direct = false;
-      WEIR_TRY(object.file->set_caching(rt::Caching::on));
     }
   }
   if (!direct) bytes = read_cached(*object.file, offset, narrow<std::size_t>(length));
@@ -177,7 +176,7 @@ Result<void> FileTree::store(const std::string& name, const BytesChain& body, Na
   if (!named || naming == Naming::create) std::ignore = files_.remove(*temporary);
   bool exists = !named && named.error().is(ErrorCode::already_exists);
   if (!named && !exists) return with_context(std::move(named).error(), "object " + name);
-  // The winner may not have synced yet; who hears "exists" must be able to rely on it.
+  // The winner may not have synced yet; a caller that hears "exists" must be able to rely on it.
   Result<void> synced = sync_directory_of(*path);
   if (!synced) return unclear(std::move(synced).error(), name);
   Result<void> ours = check_root();

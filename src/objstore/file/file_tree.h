@@ -22,7 +22,7 @@
 // put_if_match excludes other put_if_match of any tree on the directory. Mixing it with put or
 // remove of the same name is not guarded, and weir does not.
 //
-// Large objects may pass the page cache by, in both directions (direct_io.h): copying them into
+// Large objects may bypass the page cache, in both directions (direct_io.h): copying them into
 // fresh pages takes most of a broker's processor time, and what is read again soon is in the
 // engine's cache. Where a file system cannot do it, the first refusal ends it for this tree.
 //
@@ -31,6 +31,8 @@
 //
 // Thread-safe; several trees, in one process or in many, may share a directory. `files` outlives
 // the tree.
+//
+// Tests: file_store_test.cc, direct_io_test.cc.
 #pragma once
 
 #include <atomic>
@@ -49,7 +51,7 @@
 
 namespace weir::objstore {
 
-/// As FileTreeOptions::direct_bytes_min.
+/// The value of FileTreeOptions::direct_bytes_min that turns direct I/O off.
 inline constexpr std::size_t kDirectNever = std::numeric_limits<std::size_t>::max();
 
 struct FileTreeOptions {
@@ -58,7 +60,7 @@ struct FileTreeOptions {
   bool sync = true;
   /// Nothing is made, locked or removed, now or later; whatever would write fails.
   bool read_only = false;
-  /// Objects of at least this size pass the page cache by.
+  /// Objects of at least this size bypass the page cache.
   std::size_t direct_bytes_min = kDirectNever;
 };
 
@@ -70,7 +72,8 @@ class FileTree {
 
   Result<std::string> put(const std::string& name, const BytesChain& body);
   Result<std::string> put_if_absent(const std::string& name, const BytesChain& body);
-  /// Nothing if another tree holds the lock: try again after a pause.
+  /// Replaces the object if its etag matches. Returns nothing if another tree holds the lock; try
+  /// again after a pause.
   Result<std::optional<std::string>> try_put_if_match(const std::string& name,
                                                       const BytesChain& body,
                                                       const std::string& etag);
@@ -116,13 +119,13 @@ class FileTree {
   FileTreeOptions options_;
   std::string kind_;
   std::string token_;
-  /// Its lock says that the files of our token are alive.
+  /// The lock on this file tells other trees that our temporary files are in use.
   std::unique_ptr<rt::File> token_lock_;
   std::atomic<std::uint64_t> next_temporary_{0};
   std::atomic<bool> direct_refused_{false};
   StagingMemory staging_;
 
-  /// Never held during a file call.
+  /// This mutex is never held during a file call.
   std::mutex mutex_;
   /// Directories that exist and are durable, as full paths.
   std::set<std::string> known_directories_;

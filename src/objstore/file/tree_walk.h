@@ -1,4 +1,6 @@
 // One page of a listing of a directory tree, resumable without state on our side.
+//
+// Tests: conformance_test.cc.
 #pragma once
 
 #include <string>

@@ -13,13 +13,16 @@ namespace {
 struct Words {
   std::string reason;
   std::string message;
+  /// Whether the answer really was such a document.
+  bool in_form = false;
 };
 
 Words words_of(const http::ClientResponse& answer) {
   auto fields = http::JsonFields::parse(answer.text());
   if (fields && fields->has("error.message"))
     return {std::string(fields->text("error.errors.0.reason")),
-            std::string(fields->text("error.message").substr(0, kMessageCharsMax))};
+            std::string(fields->text("error.message").substr(0, kMessageCharsMax)),
+            fields->has("error.code")};
   std::string text(answer.text().substr(0, kMessageCharsMax));
   std::ranges::replace_if(text, [](unsigned char c) { return c < 0x20 || c > 0x7e; }, ' ');
   return {"", text};
@@ -36,8 +39,8 @@ std::optional<Duration> retry_after_of(const http::ClientResponse& answer) {
   return *seconds * 1s;
 }
 
-ErrorCode code_of(Verb verb, int status, const Words& words, bool overload) {
-  if (overload) return is_write(verb) ? ErrorCode::unknown_outcome : ErrorCode::unavailable;
+ErrorCode code_of(Verb verb, int status, const Words& words, bool passing) {
+  if (passing) return is_write(verb) ? ErrorCode::unknown_outcome : ErrorCode::unavailable;
   switch (status) {
     case 304:
     case 412:
@@ -63,9 +66,12 @@ ErrorCode code_of(Verb verb, int status, const Words& words, bool overload) {
 std::string_view advice_for(int status, ErrorCode code) {
   if (status == 403)
     return "; the service account needs storage.objects.create, .get, .list and .delete on the "
-           "bucket (role Storage Object Admin)";
+           "bucket (role Storage Object Admin), and a virtual machine or node the access scope "
+           "devstorage.read_write or cloud-platform";
   if (status == 404 && code == ErrorCode::configuration)
     return "; create the bucket, or mend its name";
+  if (status == 404 && code != ErrorCode::not_found)
+    return "; these are not the store's words: check the endpoint, and any proxy on the way";
   return "";
 }
 
@@ -76,12 +82,16 @@ Refusal refusal_of(Verb verb, const http::ClientResponse& answer, std::string_vi
   bool rate = answer.status == 429 ||
               (answer.status == 403 && (says(words.reason, "rateLimitExceeded") ||
                                         says(words.reason, "userRateLimitExceeded")));
-  bool overload = rate || answer.status == 408 || answer.status >= 500;
   Refusal out;
-  out.throttled = rate || answer.status == 503;
+  // A download is refused in plain text.
+  out.bare_404 = answer.status == 404 && !words.in_form && !says(words.message, "No such object") &&
+                 !says(words.message, "bucket does not exist");
+  bool passing = rate || out.bare_404 || answer.status == 408 || answer.status >= 500;
+  bool one_name = answer.text().contains("object mutation");
+  out.throttled = (rate && !one_name) || answer.status == 503;
   out.retry_after = retry_after_of(answer);
   out.token_refused = answer.status == 401;
-  ErrorCode code = code_of(verb, answer.status, words, overload);
+  ErrorCode code = code_of(verb, answer.status, words, passing);
   out.error = {code, std::string(where) + ": " + std::string(to_string(verb)) +
                          " was answered with status " + std::to_string(answer.status) +
                          (words.message.empty() ? "" : " (" + words.message + ")") +

@@ -37,7 +37,8 @@ class GcsHarness final : public StoreHarness {
     options->request_timeout = 120s;
     for (std::size_t i = 0; i < kClients; ++i)
       stores_.push_back(std::make_unique<gcs::GcsStore>(
-          gcs::GcsStore::Parts{runner_.loop(), client_, nullptr, pressure_}, *options));
+          gcs::GcsStore::Parts{runner_.loop(), client_, nullptr, pressure_, runner_.random()},
+          *options));
   }
   ~GcsHarness() override {
     std::vector<rt::Task<void>> stop;
@@ -80,7 +81,7 @@ class GcsServer : public testing::TestWithParam<StoreHarnessMaker> {
 };
 
 // More rounds than the suite has, since this is what the commit log stands on.
-TEST_P(GcsServer, OfSixteenRacingCreatorsOneWinsTwoHundredTimes) {
+TEST_P(GcsServer, of_sixteen_racing_creators_one_wins_two_hundred_times) {
   for (int round = 0; round < 200; ++round) {
     std::string name = "race200/" + std::to_string(round);
     std::vector<rt::Task<Result<std::string>>> tasks;
@@ -97,7 +98,7 @@ TEST_P(GcsServer, OfSixteenRacingCreatorsOneWinsTwoHundredTimes) {
   }
 }
 
-TEST_P(GcsServer, EqualBytesAreAnotherVersion) {
+TEST_P(GcsServer, equal_bytes_are_another_version) {
   auto first = run(server_.client(0).put("same", chain_of("x")));
   auto second = run(server_.client(0).put("same", chain_of("x")));
   ASSERT_TRUE(first);
@@ -107,7 +108,7 @@ TEST_P(GcsServer, EqualBytesAreAnotherVersion) {
             ErrorCode::precondition);
 }
 
-TEST_P(GcsServer, PassesTheProbe) {
+TEST_P(GcsServer, passes_the_probe) {
   auto probed =
       run(probe_store({server_.client(0), server_.runner().loop(), server_.runner().random()}));
   ASSERT_TRUE(probed) << describe(probed.error());

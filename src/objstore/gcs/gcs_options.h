@@ -3,6 +3,8 @@
 //   gs://bucket/prefix?endpoint=…&credentials_file=…&ca_file=…&proxy=…
 //
 // STORAGE_EMULATOR_HOST names an emulator: plain HTTP, no credentials.
+//
+// Tests: gcs_store_test.cc.
 #pragma once
 
 #include <optional>
@@ -15,19 +17,19 @@ namespace weir::objstore::gcs {
 
 struct GcsOptions {
   std::string bucket;
-  /// Without slashes at its ends; empty for the whole bucket.
+  /// The key prefix, without slashes at its ends; empty for the whole bucket.
   std::string prefix;
-  /// "https://storage.googleapis.com".
+  /// The base URL of the service, such as "https://storage.googleapis.com".
   std::string endpoint;
   /// No token is sent.
   bool anonymous = false;
-  /// A key file; empty = by the usual order.
+  /// The path of a key file; if empty, the usual places are searched.
   std::string credentials_file;
   std::string ca_file;
   std::optional<std::string> proxy;
-  /// Between two writes of one name.
+  /// The shortest time between two writes of one name.
   Duration same_name_gap{};
-  /// Of one request, beside the time for its bytes.
+  /// The time allowed for one request, not counting the time for its bytes.
   Duration request_timeout{};
 
   std::string describe() const;
@@ -36,7 +38,7 @@ struct GcsOptions {
 /// Errors: invalid_argument.
 Result<GcsOptions> gcs_options(const StoreUrl& url, const Variables& variables);
 
-/// Everything but letters, digits and "-._~" as %XX.
+/// Escapes everything but letters, digits and "-._~" as %XX.
 std::string escape(std::string_view text);
 
 }  // namespace weir::objstore::gcs

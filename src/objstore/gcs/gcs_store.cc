@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ids.h"
 #include "base/narrow.h"
 #include "base/units.h"
 #include "codec/crc32c.h"
 #include "crypto/base64.h"
 #include "http/json_fields.h"
+#include "objstore/foreign_page.h"
 #include "objstore/gcs/limits.h"
 #include "objstore/limits.h"
 #include "objstore/object_name.h"
@@ -15,9 +17,7 @@
 namespace weir::objstore::gcs {
 namespace {
 
-constexpr std::string_view kBoundary = "weir-part-of-an-upload";
-
-/// As the API writes it: big-endian, base64.
+/// Formats a checksum as the API writes it: big-endian, base64.
 std::string checksum_text(std::uint32_t crc) {
   std::array<std::byte, 4> bytes{};
   for (std::size_t i = 0; i < 4; ++i) bytes[i] = static_cast<std::byte>(crc >> (24 - 8 * i));
@@ -26,18 +26,18 @@ std::string checksum_text(std::uint32_t crc) {
 
 SharedBytes bytes_of(std::string_view text) { return SharedBytes::copy_of(as_bytes(text)); }
 
-/// The metadata with the checksum, then the body: multipart/related. The body's length is known, so
-/// what it holds cannot end it early.
-BytesChain with_checksum(std::string_view key, const BytesChain& body) {
-  std::string begin = "--" + std::string(kBoundary) +
-                      "\r\ncontent-type: application/json; charset=UTF-8\r\n\r\n{\"name\":" +
-                      http::json_quote(key) + ",\"crc32c\":\"" +
-                      checksum_text(codec::crc32c(body)) + "\"}\r\n--" + std::string(kBoundary) +
-                      "\r\ncontent-type: application/octet-stream\r\n\r\n";
+/// The metadata with the checksum, then the body: multipart/related. The store ends the body where
+/// it finds the boundary, so that must be one that no producer can guess.
+BytesChain with_checksum(std::string_view key, const BytesChain& body,
+                         const std::string& boundary) {
+  std::string begin =
+      "--" + boundary + "\r\ncontent-type: application/json; charset=UTF-8\r\n\r\n{\"name\":" +
+      http::json_quote(key) + ",\"crc32c\":\"" + checksum_text(codec::crc32c(body)) + "\"}\r\n--" +
+      boundary + "\r\ncontent-type: application/octet-stream\r\n\r\n";
   BytesChain out;
   out.append(bytes_of(begin));
   out.append(body);
-  out.append(bytes_of("\r\n--" + std::string(kBoundary) + "--"));
+  out.append(bytes_of("\r\n--" + boundary + "--"));
   return out;
 }
 
@@ -46,7 +46,7 @@ Duration time_for(std::uint64_t bytes) {
   return Duration(narrow<std::int64_t>(bounded * 1'000 / kBytesPerSecondMin * 1'000'000));
 }
 
-/// "crc32c=AAAAAA==,md5=…" of x-goog-hash.
+/// Extracts the CRC32C from an x-goog-hash value such as "crc32c=AAAAAA==,md5=…".
 std::string_view checksum_in(std::string_view hashes) {
   std::size_t at = hashes.find("crc32c=");
   if (at == std::string_view::npos) return {};
@@ -60,6 +60,12 @@ bool is_generation(std::string_view etag) {
 
 std::unexpected<Error> bad_answer(const std::string& where, std::string why) {
   return fail(ErrorCode::corrupt, where + ": " + std::move(why));
+}
+
+/// Somebody else may have answered in the store's place, and that may pass.
+std::unexpected<Error> foreign_answer(const std::string& where, const std::string& why) {
+  return fail(ErrorCode::unavailable,
+              where + ": " + why + "; check the endpoint, and any proxy on the way");
 }
 
 std::unexpected<Error> past_the_end(std::string_view name) {
@@ -89,33 +95,60 @@ std::string GcsStore::object_url(std::string_view name) const {
 }
 
 template <class T>
-rt::Task<Result<T>> GcsStore::travel(rt::Task<Result<T>> work, Trip& trip) {
+rt::Task<Result<T>> GcsStore::on_client_loop(rt::Task<Result<T>> work, AnswerHints& hints) {
   co_await rt::resume_on(parts_.client.loop());
   Result<T> result = co_await std::move(work);
   co_await rt::resume_on(parts_.loop);
-  if (trip.throttled) parts_.pressure.throttled(trip.retry_after);
+  if (hints.throttled) parts_.pressure.throttled(hints.retry_after);
   co_return result;
 }
 
-rt::Task<Result<http::ClientResponse>> GcsStore::send(Ask ask, Trip& trip) {
+rt::Task<Result<http::ClientResponse>> GcsStore::send(RequestSpec spec, AnswerHints& hints) {
   AccessToken token;
   if (parts_.tokens) {
     auto got = co_await parts_.tokens->get(parts_.client.loop().now() + kTokenWaitMax);
     if (!got) co_return with_context(std::move(got).error(), options_.describe());
     token = std::move(*got);
-    ask.request.headers.emplace_back("authorization", "Bearer " + token.text.reveal());
+    spec.request.headers.emplace_back("authorization", "Bearer " + token.text.reveal());
   }
-  auto answer = co_await parts_.client.send(std::move(ask.request));
+  auto answer = co_await parts_.client.send(std::move(spec.request));
   if (!answer)
-    co_return with_context(without_answer(ask.verb, std::move(answer).error()),
+    co_return with_context(without_answer(spec.verb, std::move(answer).error()),
                            options_.describe());
   if (answer->status == 200 || answer->status == 204 || answer->status == 206) co_return answer;
-  Refusal refusal = refusal_of(ask.verb, *answer, options_.describe());
+  Refusal refusal = refusal_of(spec.verb, *answer, options_.describe());
   if (refusal.token_refused && parts_.tokens) parts_.tokens->refused(token);
   if (refusal.token_refused && !parts_.tokens) refusal.error.code = ErrorCode::configuration;
-  trip.throttled = trip.throttled || refusal.throttled;
-  if (refusal.retry_after) trip.retry_after = refusal.retry_after;
+  hints.bare_404 = refusal.bare_404;
+  hints.throttled = hints.throttled || refusal.throttled;
+  if (refusal.retry_after) hints.retry_after = refusal.retry_after;
   co_return std::unexpected(std::move(refusal.error));
+}
+
+rt::Task<Result<http::ClientResponse>> GcsStore::download(std::string name, RequestSpec spec,
+                                                          AnswerHints& hints) {
+  auto answer = co_await send(spec, hints);
+  if (!hints.bare_404) co_return answer;
+  // An emulator's 404 looks like a proxy's. The answer about the object's properties is structured,
+  // so it tells them apart.
+  auto info = co_await send_head(std::move(name), hints);
+  if (!info) co_return std::unexpected(std::move(info).error());
+  co_return co_await send(std::move(spec), hints);
+}
+
+rt::Task<Result<bool>> GcsStore::keeps_deleted_objects() {
+  RequestSpec spec{.verb = Verb::head, .request = {}};
+  spec.request.url =
+      bucket_url_.substr(0, bucket_url_.rfind('/')) + "?fields=softDeletePolicy,versioning";
+  spec.request.response_bytes_max = kAnswerBytesMax;
+  spec.request.timeout = options_.request_timeout;
+  AnswerHints hints;
+  auto answer = co_await on_client_loop(send(std::move(spec), hints), hints);
+  if (!answer) co_return std::unexpected(std::move(answer).error());
+  auto fields = http::JsonFields::parse(answer->text());
+  if (!fields) co_return foreign_answer(options_.describe(), "bucket: " + fields.error().message);
+  auto seconds = parse_integer(fields->text("softDeletePolicy.retentionDurationSeconds"));
+  co_return seconds.value_or(0) > 0 || fields->text("versioning.enabled") == "true";
 }
 
 rt::Task<Result<std::string>> GcsStore::put(std::string name, BytesChain body) {
@@ -131,7 +164,7 @@ rt::Task<Result<std::string>> GcsStore::put_if_absent(std::string name, BytesCha
 
 rt::Task<Result<std::string>> GcsStore::put_if_match(std::string name, BytesChain body,
                                                      std::string etag) {
-  // What is no generation is the etag of no object.
+  // An etag that is not a generation must match no object.
   if (!is_generation(etag)) etag = "1";
   return write({.verb = Verb::put_if_match,
                 .name = std::move(name),
@@ -145,23 +178,27 @@ rt::Task<Result<std::string>> GcsStore::write(Write write) {
     co_return fail(ErrorCode::too_large, "object of " + std::to_string(write.body.size()) +
                                              " bytes, allowed are " +
                                              std::to_string(kObjectBytesMax));
-  MonoTime turn = pace_.next(write.name, parts_.loop.now());
+  MonoTime turn = pace_.turn(write.name, parts_.loop.now());
   if (turn > parts_.loop.now()) co_await rt::sleep_until(parts_.loop, turn);
-  Trip trip;
-  co_return co_await travel(write_there(std::move(write), trip), trip);
+  AnswerHints hints;
+  std::string name = write.name;
+  write.boundary = parts_.random.id128<Nonce>().hex();
+  auto generation = co_await on_client_loop(send_write(std::move(write), hints), hints);
+  if (generation) pace_.written(name, parts_.loop.now());
+  co_return generation;
 }
 
-rt::Task<Result<std::string>> GcsStore::write_there(Write write, Trip& trip) {
-  Ask ask{.verb = write.verb, .request = {}};
-  ask.request.method = http::Method::post;
+rt::Task<Result<std::string>> GcsStore::send_write(Write write, AnswerHints& hints) {
+  RequestSpec spec{.verb = write.verb, .request = {}};
+  spec.request.method = http::Method::post;
   std::string key = key_prefix_ + write.name;
-  ask.request.url = upload_url_ + "?uploadType=multipart&fields=generation&name=" + escape(key);
-  if (!write.generation.empty()) ask.request.url += "&ifGenerationMatch=" + write.generation;
-  ask.request.headers = {{"content-type", "multipart/related; boundary=" + std::string(kBoundary)}};
-  ask.request.body = with_checksum(key, write.body);
-  ask.request.response_bytes_max = kAnswerBytesMax;
-  ask.request.timeout = options_.request_timeout + time_for(write.body.size());
-  auto answer = co_await send(std::move(ask), trip);
+  spec.request.url = upload_url_ + "?uploadType=multipart&fields=generation&name=" + escape(key);
+  if (!write.generation.empty()) spec.request.url += "&ifGenerationMatch=" + write.generation;
+  spec.request.headers = {{"content-type", "multipart/related; boundary=" + write.boundary}};
+  spec.request.body = with_checksum(key, write.body, write.boundary);
+  spec.request.response_bytes_max = kAnswerBytesMax;
+  spec.request.timeout = options_.request_timeout + time_for(write.body.size());
+  auto answer = co_await send(std::move(spec), hints);
   if (!answer) co_return std::unexpected(std::move(answer).error());
   auto fields = http::JsonFields::parse(answer->text());
   // It is stored, but what the caller needs to know about it is lost.
@@ -173,17 +210,18 @@ rt::Task<Result<std::string>> GcsStore::write_there(Write write, Trip& trip) {
 
 rt::Task<Result<SharedBytes>> GcsStore::get(std::string name) {
   WEIR_CO_TRY(check(name));
-  Trip trip;
-  co_return co_await travel(get_there(std::move(name), trip), trip);
+  AnswerHints hints;
+  co_return co_await on_client_loop(send_get(std::move(name), hints), hints);
 }
 
-rt::Task<Result<SharedBytes>> GcsStore::get_there(std::string name, Trip& trip) {
-  Ask ask{.verb = Verb::get, .request = {}};
-  ask.request.url = object_url(name) + "?alt=media";
-  ask.request.response_bytes_max = kObjectBytesMax;
-  ask.request.timeout = options_.request_timeout + time_for(kObjectBytesMax / 16);
-  auto answer = co_await send(std::move(ask), trip);
+rt::Task<Result<SharedBytes>> GcsStore::send_get(std::string name, AnswerHints& hints) {
+  RequestSpec spec{.verb = Verb::get, .request = {}};
+  spec.request.url = object_url(name) + "?alt=media";
+  spec.request.response_bytes_max = kObjectBytesMax;
+  spec.request.timeout = options_.request_timeout + time_for(kObjectBytesMax / 16);
+  auto answer = co_await download(name, std::move(spec), hints);
   if (!answer) co_return std::unexpected(std::move(answer).error());
+  WEIR_CO_TRY(refuse_foreign_page(*answer, name));
   const std::string* hashes = answer->header("x-goog-hash");
   std::string_view checksum = hashes ? checksum_in(*hashes) : std::string_view();
   if (!checksum.empty() && checksum != checksum_text(codec::crc32c(answer->body.view())))
@@ -195,26 +233,28 @@ rt::Task<Result<SharedBytes>> GcsStore::get_range(std::string name, std::uint64_
                                                   std::uint64_t length) {
   WEIR_CO_TRY(check(name));
   if (length > kObjectBytesMax || offset > kObjectBytesMax) co_return past_the_end(name);
-  Trip trip;
+  AnswerHints hints;
   if (length > 0)
-    co_return co_await travel(range_there(std::move(name), offset, length, trip), trip);
-  // There is no way to ask for nothing.
-  auto info = co_await travel(head_there(name, trip), trip);
+    co_return co_await on_client_loop(send_get_range(std::move(name), offset, length, hints),
+                                      hints);
+  // HTTP cannot ask for an empty range.
+  auto info = co_await on_client_loop(send_head(name, hints), hints);
   if (!info) co_return std::unexpected(std::move(info).error());
   if (offset > info->size) co_return past_the_end(name);
   co_return SharedBytes();
 }
 
-rt::Task<Result<SharedBytes>> GcsStore::range_there(std::string name, std::uint64_t offset,
-                                                    std::uint64_t length, Trip& trip) {
-  Ask ask{.verb = Verb::get_range, .request = {}};
-  ask.request.url = object_url(name) + "?alt=media";
-  ask.request.headers = {
+rt::Task<Result<SharedBytes>> GcsStore::send_get_range(std::string name, std::uint64_t offset,
+                                                       std::uint64_t length, AnswerHints& hints) {
+  RequestSpec spec{.verb = Verb::get_range, .request = {}};
+  spec.request.url = object_url(name) + "?alt=media";
+  spec.request.headers = {
       {"range", "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + length - 1)}};
-  ask.request.response_bytes_max = narrow<std::size_t>(length) + kAnswerBytesMax;
-  ask.request.timeout = options_.request_timeout + time_for(length);
-  auto answer = co_await send(std::move(ask), trip);
+  spec.request.response_bytes_max = narrow<std::size_t>(length) + kAnswerBytesMax;
+  spec.request.timeout = options_.request_timeout + time_for(length);
+  auto answer = co_await download(name, std::move(spec), hints);
   if (!answer) co_return std::unexpected(std::move(answer).error());
+  WEIR_CO_TRY(refuse_foreign_page(*answer, name));
   // 200: the whole object, from something between us and the store that knows no ranges.
   if (answer->status == 200 && offset == 0 && answer->body.size() > length)
     co_return answer->body.slice(0, narrow<std::size_t>(length));
@@ -226,44 +266,47 @@ rt::Task<Result<SharedBytes>> GcsStore::range_there(std::string name, std::uint6
 
 rt::Task<Result<ObjectInfo>> GcsStore::head(std::string name) {
   WEIR_CO_TRY(check(name));
-  Trip trip;
-  co_return co_await travel(head_there(std::move(name), trip), trip);
+  AnswerHints hints;
+  co_return co_await on_client_loop(send_head(std::move(name), hints), hints);
 }
 
-rt::Task<Result<ObjectInfo>> GcsStore::head_there(std::string name, Trip& trip) {
-  Ask ask{.verb = Verb::head, .request = {}};
-  ask.request.url = object_url(name) + "?fields=size,generation";
-  ask.request.response_bytes_max = kAnswerBytesMax;
-  ask.request.timeout = options_.request_timeout;
-  auto answer = co_await send(std::move(ask), trip);
+rt::Task<Result<ObjectInfo>> GcsStore::send_head(std::string name, AnswerHints& hints) {
+  RequestSpec spec{.verb = Verb::head, .request = {}};
+  spec.request.url = object_url(name) + "?fields=size,generation";
+  spec.request.response_bytes_max = kAnswerBytesMax;
+  spec.request.timeout = options_.request_timeout;
+  auto answer = co_await send(std::move(spec), hints);
   if (!answer) co_return std::unexpected(std::move(answer).error());
   auto fields = http::JsonFields::parse(answer->text());
   auto size = parse_integer(fields ? fields->text("size") : std::string_view());
   if (!size || *size < 0 || !is_generation(fields->text("generation")))
-    co_return bad_answer(options_.describe(), "the properties of object " + name + " lack a size");
+    co_return foreign_answer(options_.describe(),
+                             "the properties of object " + name + " lack a size");
   co_return ObjectInfo{.name = std::move(name),
                        .size = narrow<std::uint64_t>(*size),
                        .etag = std::string(fields->text("generation"))};
 }
 
 rt::Task<Result<ObjectStore::Page>> GcsStore::list(std::string prefix, std::string continuation) {
-  Trip trip;
-  co_return co_await travel(list_there(std::move(prefix), std::move(continuation), trip), trip);
+  AnswerHints hints;
+  co_return co_await on_client_loop(send_list(std::move(prefix), std::move(continuation), hints),
+                                    hints);
 }
 
-rt::Task<Result<ObjectStore::Page>> GcsStore::list_there(std::string prefix,
-                                                         std::string continuation, Trip& trip) {
-  Ask ask{.verb = Verb::list, .request = {}};
-  ask.request.url =
+rt::Task<Result<ObjectStore::Page>> GcsStore::send_list(std::string prefix,
+                                                        std::string continuation,
+                                                        AnswerHints& hints) {
+  RequestSpec spec{.verb = Verb::list, .request = {}};
+  spec.request.url =
       bucket_url_ + "?maxResults=" + std::to_string(kListPageObjectsMax) +
       "&fields=nextPageToken,items(name,size,generation)&prefix=" + escape(key_prefix_ + prefix);
-  if (!continuation.empty()) ask.request.url += "&pageToken=" + escape(continuation);
-  ask.request.response_bytes_max = kAnswerBytesMax;
-  ask.request.timeout = options_.request_timeout;
-  auto answer = co_await send(std::move(ask), trip);
+  if (!continuation.empty()) spec.request.url += "&pageToken=" + escape(continuation);
+  spec.request.response_bytes_max = kAnswerBytesMax;
+  spec.request.timeout = options_.request_timeout;
+  auto answer = co_await send(std::move(spec), hints);
   if (!answer) co_return std::unexpected(std::move(answer).error());
   auto fields = http::JsonFields::parse(answer->text());
-  if (!fields) co_return bad_answer(options_.describe(), "listing: " + fields.error().message);
+  if (!fields) co_return foreign_answer(options_.describe(), "listing: " + fields.error().message);
   Page page;
   page.next = fields->text("nextPageToken");
   for (std::size_t i = 0;; ++i) {
@@ -284,12 +327,15 @@ rt::Task<Result<ObjectStore::Page>> GcsStore::list_there(std::string prefix,
 }
 
 rt::Task<Result<ObjectStore::RemoveFailures>> GcsStore::remove(std::vector<std::string> names) {
-  Trip trip;
-  co_return co_await travel(remove_there(std::move(names), trip), trip);
+  MonoTime turn = parts_.loop.now();
+  for (const std::string& name : names) turn = pace_.turn(name, turn);
+  if (turn > parts_.loop.now()) co_await rt::sleep_until(parts_.loop, turn);
+  AnswerHints hints;
+  co_return co_await on_client_loop(send_remove(std::move(names), hints), hints);
 }
 
-rt::Task<Result<ObjectStore::RemoveFailures>> GcsStore::remove_there(std::vector<std::string> names,
-                                                                     Trip& trip) {
+rt::Task<Result<ObjectStore::RemoveFailures>> GcsStore::send_remove(std::vector<std::string> names,
+                                                                    AnswerHints& hints) {
   RemoveFailures failures;
   std::erase_if(names, [&](const std::string& name) {
     auto checked = check(name);
@@ -298,28 +344,28 @@ rt::Task<Result<ObjectStore::RemoveFailures>> GcsStore::remove_there(std::vector
   });
   rt::Scope scope(parts_.client.loop());
   std::size_t workers = std::min(names.size(), kRemovesInFlight);
-  for (std::size_t i = 0; i < workers; ++i) scope.spawn(remove_some(names, failures, trip));
+  for (std::size_t i = 0; i < workers; ++i) scope.spawn(remove_some(names, failures, hints));
   co_await scope.join();
   co_return failures;
 }
 
 rt::Task<void> GcsStore::remove_some(std::vector<std::string>& names, RemoveFailures& failures,
-                                     Trip& trip) {
+                                     AnswerHints& hints) {
   while (!names.empty()) {
     std::string name = std::move(names.back());
     names.pop_back();
-    auto removed = co_await remove_one(name, trip);
+    auto removed = co_await remove_one(name, hints);
     if (!removed) failures.emplace_back(std::move(name), std::move(removed).error());
   }
 }
 
-rt::Task<Result<void>> GcsStore::remove_one(const std::string& name, Trip& trip) {
-  Ask ask{.verb = Verb::remove, .request = {}};
-  ask.request.method = http::Method::remove;
-  ask.request.url = object_url(name);
-  ask.request.response_bytes_max = kAnswerBytesMax;
-  ask.request.timeout = options_.request_timeout;
-  auto answer = co_await send(std::move(ask), trip);
+rt::Task<Result<void>> GcsStore::remove_one(const std::string& name, AnswerHints& hints) {
+  RequestSpec spec{.verb = Verb::remove, .request = {}};
+  spec.request.method = http::Method::remove;
+  spec.request.url = object_url(name);
+  spec.request.response_bytes_max = kAnswerBytesMax;
+  spec.request.timeout = options_.request_timeout;
+  auto answer = co_await send(std::move(spec), hints);
   if (answer || answer.error().is(ErrorCode::not_found)) co_return Result<void>();
   co_return std::unexpected(std::move(answer).error());
 }

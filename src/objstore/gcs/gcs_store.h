@@ -2,15 +2,15 @@
 //
 // An etag is the object's generation, which no other bytes ever have, also not equal ones.
 // Conditional writes are ifGenerationMatch on one upload, 0 for "absent", so the store decides
-// every race. A body travels with its CRC32C in front of it (multipart/related), so that one that
-// changed meanwhile is refused and not stored. Writes of one name are kept a second apart, as the
-// store demands. Deletions go one by one, a bounded number beside each other: they are free, and
-// batches of the JSON API save nothing but connections.
+// every race. A body travels with its CRC32C in front of it (multipart/related), against damage on
+// the way. A name that was written is left alone for a second, as the store demands. Deletions go
+// one by one, a bounded number at a time: they are free, and batches of the JSON API save nothing
+// but connections.
 //
 // Objects under the prefix whose names are none of ours are not listed.
 //
 // Called on `loop`; the work is done on the client's loop, and tasks end on `loop`. Do not destroy
-// a task that has begun. It repeats nothing.
+// a task that has begun. The driver never retries.
 #pragma once
 
 #include "http/client.h"
@@ -20,19 +20,22 @@
 #include "objstore/gcs/write_pace.h"
 #include "objstore/object_store.h"
 #include "objstore/pressure.h"
+#include "rt/random.h"
 #include "rt/scope.h"
 
 namespace weir::objstore::gcs {
 
 class GcsStore final : public ObjectStore {
  public:
-  /// All outlive it, and so do the tasks of the client's loop.
+  /// The parts outlive the store, and so do the tasks of the client's loop.
   struct Parts {
     rt::Loop& loop;
     http::Client& client;
-    /// Null: requests are sent without a token.
+    /// The source of access tokens; if null, requests are sent without one.
     Tokens* tokens;
     PressureSignal& pressure;
+    /// This generator is used on `loop` only.
+    rt::Random& random;
   };
   GcsStore(Parts parts, GcsOptions options);
 
@@ -48,13 +51,18 @@ class GcsStore final : public ObjectStore {
   rt::Task<Result<RemoveFailures>> remove(std::vector<std::string> names) override;
   std::string describe() const override { return options_.describe(); }
 
+  /// Whether the bucket keeps deleted objects, through soft delete or versioning. Needs
+  /// storage.buckets.get, which nothing else here does.
+  rt::Task<Result<bool>> keeps_deleted_objects();
+
  private:
-  /// What a visit to the store found out besides its result; told at home.
-  struct Trip {
+  /// What the store's answers reveal besides the result; acted on back on the caller's loop.
+  struct AnswerHints {
     bool throttled = false;
     std::optional<Duration> retry_after;
+    bool bare_404 = false;
   };
-  struct Ask {
+  struct RequestSpec {
     Verb verb = Verb::get;
     http::ClientRequest request;
   };
@@ -62,33 +70,39 @@ class GcsStore final : public ObjectStore {
     Verb verb = Verb::put;
     std::string name;
     BytesChain body;
-    /// Of ifGenerationMatch; empty = no condition.
+    /// The value of ifGenerationMatch; empty for an unconditional write.
     std::string generation;
+    std::string boundary = {};
   };
-  /// Runs `work` on the client's loop and comes home with its result.
+  /// Runs `work` on the HTTP client's loop and returns to the caller's loop with its result.
   template <class T>
-  rt::Task<Result<T>> travel(rt::Task<Result<T>> work, Trip& trip);
-  /// An answer of status 200, 204 or 206, or the error that the answer stands for.
-  rt::Task<Result<http::ClientResponse>> send(Ask ask, Trip& trip);
+  rt::Task<Result<T>> on_client_loop(rt::Task<Result<T>> work, AnswerHints& hints);
+  /// Returns an answer of status 200, 204 or 206, or the error that the answer stands for.
+  rt::Task<Result<http::ClientResponse>> send(RequestSpec spec, AnswerHints& hints);
+  /// Like `send`, for a request that downloads the bytes of the object `name`.
+  rt::Task<Result<http::ClientResponse>> download(std::string name, RequestSpec spec,
+                                                  AnswerHints& hints);
 
   rt::Task<Result<std::string>> write(Write write);
-  rt::Task<Result<std::string>> write_there(Write write, Trip& trip);
-  rt::Task<Result<SharedBytes>> get_there(std::string name, Trip& trip);
-  rt::Task<Result<SharedBytes>> range_there(std::string name, std::uint64_t offset,
-                                            std::uint64_t length, Trip& trip);
-  rt::Task<Result<ObjectInfo>> head_there(std::string name, Trip& trip);
-  rt::Task<Result<Page>> list_there(std::string prefix, std::string continuation, Trip& trip);
-  rt::Task<Result<RemoveFailures>> remove_there(std::vector<std::string> names, Trip& trip);
+  rt::Task<Result<std::string>> send_write(Write write, AnswerHints& hints);
+  rt::Task<Result<SharedBytes>> send_get(std::string name, AnswerHints& hints);
+  rt::Task<Result<SharedBytes>> send_get_range(std::string name, std::uint64_t offset,
+                                               std::uint64_t length, AnswerHints& hints);
+  rt::Task<Result<ObjectInfo>> send_head(std::string name, AnswerHints& hints);
+  rt::Task<Result<Page>> send_list(std::string prefix, std::string continuation,
+                                   AnswerHints& hints);
+  rt::Task<Result<RemoveFailures>> send_remove(std::vector<std::string> names, AnswerHints& hints);
   /// Takes names from the back of the list until there are none.
-  rt::Task<void> remove_some(std::vector<std::string>& names, RemoveFailures& failures, Trip& trip);
-  rt::Task<Result<void>> remove_one(const std::string& name, Trip& trip);
+  rt::Task<void> remove_some(std::vector<std::string>& names, RemoveFailures& failures,
+                             AnswerHints& hints);
+  rt::Task<Result<void>> remove_one(const std::string& name, AnswerHints& hints);
 
   Result<void> check(std::string_view name) const;
   std::string object_url(std::string_view name) const;
 
   Parts parts_;
   GcsOptions options_;
-  /// Empty, or with a slash at its end.
+  /// What is put before each name: empty, or ending in a slash.
   std::string key_prefix_;
   std::string bucket_url_;
   std::string upload_url_;

@@ -7,6 +7,8 @@
 namespace weir::objstore::gcs {
 namespace {
 
+constexpr const char* kNotFound = R"({"error":{"code":404,"message":"Not Found"}})";
+
 class CountingPressure final : public PressureSignal {
  public:
   void throttled(std::optional<Duration> retry_after) override {
@@ -53,10 +55,11 @@ class GcsStoreTest : public testing::Test {
   Tokens tokens_{{runner_.loop(), runner_.node().random(), logger_},
                  std::make_unique<FixedToken>()};
   CountingPressure pressure_;
-  GcsStore store_{{runner_.loop(), client_, &tokens_, pressure_}, options_of("gs://my-bucket/a/b")};
+  GcsStore store_{{runner_.loop(), client_, &tokens_, pressure_, runner_.node().random()},
+                  options_of("gs://my-bucket/a/b")};
 };
 
-TEST_F(GcsStoreTest, ACreateIsOneUploadThatDemandsGenerationZero) {
+TEST_F(GcsStoreTest, a_create_is_one_upload_that_demands_generation_zero) {
   client_.answer(200, R"({"generation":"17"})");
   EXPECT_EQ(*run(store_.put_if_absent("log/0/1", chain_of("body"))), "17");
   EXPECT_EQ(url(0),
@@ -68,7 +71,7 @@ TEST_F(GcsStoreTest, ACreateIsOneUploadThatDemandsGenerationZero) {
   EXPECT_LT(body.find("crc32c"), body.find("\r\n\r\nbody\r\n--")) << "the checksum goes first";
 }
 
-TEST_F(GcsStoreTest, OtherWritesHaveTheirConditions) {
+TEST_F(GcsStoreTest, other_writes_have_their_conditions) {
   client_.answer(200, R"({"generation":"17"})");
   client_.answer(200, R"({"generation":"18"})");
   ASSERT_TRUE(run(store_.put("x", chain_of("body"))));
@@ -77,7 +80,7 @@ TEST_F(GcsStoreTest, OtherWritesHaveTheirConditions) {
   EXPECT_NE(url(1).find("&ifGenerationMatch=17"), std::string::npos);
 }
 
-TEST_F(GcsStoreTest, WritesOfOneNameAreASecondApart) {
+TEST_F(GcsStoreTest, writes_of_one_name_are_a_second_apart) {
   for (int i = 0; i < 4; ++i) client_.answer(200, R"({"generation":"17"})");
   MonoTime begin = runner_.loop().now();
   ASSERT_TRUE(run(store_.put("x", chain_of("1"))));
@@ -88,7 +91,7 @@ TEST_F(GcsStoreTest, WritesOfOneNameAreASecondApart) {
   EXPECT_GE(runner_.loop().now() - begin, 2s);
 }
 
-TEST_F(GcsStoreTest, AnUploadWhoseAnswerIsNoAnswerIsUnclear) {
+TEST_F(GcsStoreTest, an_upload_whose_answer_is_no_answer_is_unclear) {
   client_.answer(200, "<html>");
   EXPECT_EQ(code(store_.put_if_absent("a", chain_of("x"))), ErrorCode::unknown_outcome);
   client_.answer_error(ErrorCode::corrupt);
@@ -97,16 +100,16 @@ TEST_F(GcsStoreTest, AnUploadWhoseAnswerIsNoAnswerIsUnclear) {
   EXPECT_EQ(code(store_.put_if_absent("c", chain_of("x"))), ErrorCode::unavailable);
 }
 
-TEST_F(GcsStoreTest, ReadsAreCheckedAgainstTheChecksum) {
+TEST_F(GcsStoreTest, reads_are_checked_against_the_checksum) {
   client_.answer(200, "body", {{"x-goog-hash", "crc32c=AAAAAA==,md5=x"}});
   EXPECT_EQ(code(store_.get("a")), ErrorCode::corrupt);
   client_.answer(200, "", {{"x-goog-hash", "crc32c=AAAAAA=="}});
   EXPECT_TRUE(run(store_.get("a")));
-  client_.answer(200, "body");
+  client_.answer(200, "body", {{"x-goog-generation", "7"}});
   EXPECT_TRUE(run(store_.get("a"))) << "not every server tells one";
 }
 
-TEST_F(GcsStoreTest, RangesAreExact) {
+TEST_F(GcsStoreTest, ranges_are_exact) {
   client_.answer(206, "345");
   EXPECT_EQ(as_text(run(store_.get_range("a", 3, 3))->view()), "345");
   EXPECT_EQ(client_.sent_header(0, "range"), "bytes=3-5");
@@ -116,7 +119,7 @@ TEST_F(GcsStoreTest, RangesAreExact) {
   EXPECT_EQ(code(store_.get_range("a", 30, 3)), ErrorCode::invalid_argument);
 }
 
-TEST_F(GcsStoreTest, ListingsLeaveOutWhatIsNotOurs) {
+TEST_F(GcsStoreTest, listings_leave_out_what_is_not_ours) {
   client_.answer(200, R"({"nextPageToken":"t/1","items":[
     {"name":"a/b/x","size":"5","generation":"7"},{"name":"a/b/","size":"0","generation":"1"},
     {"name":"a/b/bad//name","size":"0","generation":"1"}]})");
@@ -133,13 +136,14 @@ TEST_F(GcsStoreTest, ListingsLeaveOutWhatIsNotOurs) {
   EXPECT_TRUE(page->next.empty());
 }
 
-TEST_F(GcsStoreTest, DeletionsGoBesideEachOtherAndNameWhatFailed) {
+TEST_F(GcsStoreTest, deletions_go_beside_each_other_and_name_what_failed) {
   std::vector<std::string> names;
   for (int i = 0; i < 40; ++i) names.push_back("n" + std::to_string(i));
   client_.delay = 100ms;
   client_.handler = [](const http::ClientRequest& request) -> Result<http::ClientResponse> {
     if (request.url.ends_with("n7")) return http::FakeClient::response(503);
-    return http::FakeClient::response(request.url.ends_with("n8") ? 404 : 204);
+    if (request.url.ends_with("n8")) return http::FakeClient::response(404, kNotFound);
+    return http::FakeClient::response(204);
   };
   MonoTime begin = runner_.loop().now();
   auto failures = run(store_.remove(names));
@@ -151,16 +155,103 @@ TEST_F(GcsStoreTest, DeletionsGoBesideEachOtherAndNameWhatFailed) {
   EXPECT_EQ(pressure_.count, 1);
 }
 
-TEST_F(GcsStoreTest, AStoreThatAsksForLessIsHeard) {
+TEST_F(GcsStoreTest, a_store_that_asks_for_less_is_heard) {
   client_.answer(429, "", {{"retry-after", "3"}});
   EXPECT_EQ(code(store_.put("a", chain_of("x"))), ErrorCode::unknown_outcome);
   EXPECT_EQ(pressure_.count, 1);
   EXPECT_EQ(pressure_.last, 3s);
 }
 
-TEST_F(GcsStoreTest, ARefusedTokenIsFetchedAnewAndNothingWasApplied) {
+TEST_F(GcsStoreTest, a_refused_token_is_fetched_anew_and_nothing_was_applied) {
   client_.answer(401);
   EXPECT_EQ(code(store_.put_if_absent("a", chain_of("x"))), ErrorCode::unavailable);
+}
+
+TEST_F(GcsStoreTest, the_404_of_a_proxy_says_nothing_about_the_object) {
+  client_.handler = [](const http::ClientRequest&) {
+    return http::FakeClient::response(404, "404 page not found\n");
+  };
+  EXPECT_EQ(code(store_.get("a")), ErrorCode::unavailable);
+  EXPECT_EQ(code(store_.get_range("a", 0, 1)), ErrorCode::unavailable);
+  EXPECT_EQ(code(store_.head("a")), ErrorCode::unavailable);
+  EXPECT_EQ(code(store_.list("", "")), ErrorCode::unavailable);
+  EXPECT_EQ(code(store_.put_if_absent("a", chain_of("x"))), ErrorCode::unknown_outcome);
+  EXPECT_EQ(run(store_.remove({"a"}))->size(), 1u);
+}
+
+TEST_F(GcsStoreTest, a_page_with_status_200_is_not_taken_for_the_object) {
+  for (const http::HeaderFields& fields :
+       {http::HeaderFields{{"content-length", "11"}},
+        http::HeaderFields{{"content-length", "11"},
+                           {"etag", "\"e\""},
+                           {"content-type", "text/html; charset=utf-8"}}}) {
+    client_.handler = [fields](const http::ClientRequest&) {
+      return http::FakeClient::response(200, "maintenance", fields);
+    };
+    EXPECT_EQ(code(store_.get("a")), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_.get_range("a", 0, 4)), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_.get_range("a", 50, 40)), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_.head("a")), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_.list("", "")), ErrorCode::unavailable);
+  }
+}
+
+TEST_F(GcsStoreTest, after_a_bare_404_of_a_download_the_properties_decide) {
+  client_.answer(404, "Not Found\n");
+  client_.answer(404, kNotFound);
+  EXPECT_EQ(code(store_.get("a")), ErrorCode::not_found);
+  client_.answer(404, "Not Found\n");
+  client_.answer(200, R"({"size":"1","generation":"7"})");
+  client_.answer(200, "x", {{"x-goog-generation", "7"}});
+  EXPECT_TRUE(run(store_.get("a"))) << "it was created in between";
+}
+
+TEST_F(GcsStoreTest, a_limit_on_one_name_slows_nothing_else_down) {
+  client_.answer(429, R"({"error":{"message":")" + std::string(500, 'n') +
+                          R"( is over the limit for object mutation"}})");
+  EXPECT_EQ(code(store_.put_if_absent("a", chain_of("x"))), ErrorCode::unknown_outcome);
+  EXPECT_EQ(pressure_.count, 0);
+}
+
+TEST_F(GcsStoreTest, attempts_of_one_create_race_and_a_deletion_waits_its_second) {
+  client_.answer(200, R"({"generation":"17"})");
+  client_.answer(412);
+  MonoTime begin = runner_.loop().now();
+  std::vector<rt::Task<Result<std::string>>> creates;
+  creates.push_back(store_.put_if_absent("a", chain_of("x")));
+  creates.push_back(store_.put_if_absent("a", chain_of("x")));
+  run_all(runner_, std::move(creates));
+  EXPECT_LT(runner_.loop().now() - begin, 100ms);
+  begin = runner_.loop().now();
+  client_.answer(204);
+  EXPECT_TRUE(run(store_.remove({"a"})));
+  EXPECT_GE(runner_.loop().now() - begin, 900ms);
+}
+
+TEST_F(GcsStoreTest, no_record_can_hold_the_boundary_of_its_upload) {
+  for (int i = 0; i < 2; ++i) client_.answer(200, R"({"generation":"17"})");
+  ASSERT_TRUE(run(store_.put("a", chain_of("x"))));
+  std::string record = client_.sent_body(0);
+  ASSERT_TRUE(run(store_.put("a", chain_of(record))));
+  std::string type = client_.sent_header(1, "content-type");
+  std::string boundary = type.substr(type.find('=') + 1);
+  EXPECT_TRUE(client_.sent_body(1).ends_with(record + "\r\n--" + boundary + "--"));
+  EXPECT_FALSE(record.contains(boundary));
+}
+
+TEST_F(GcsStoreTest, a_refusal_names_the_scope_beside_the_role) {
+  client_.answer(403);
+  EXPECT_TRUE(run(store_.get("a")).error().message.contains("devstorage.read_write"));
+}
+
+TEST_F(GcsStoreTest, tells_whether_the_bucket_keeps_deleted_objects) {
+  client_.answer(200, R"({"softDeletePolicy":{"retentionDurationSeconds":"604800"}})");
+  client_.answer(200, R"({"versioning":{"enabled":true}})");
+  client_.answer(200, R"({"softDeletePolicy":{"retentionDurationSeconds":"0"}})");
+  client_.answer(200, "{}");
+  for (bool keeps : {true, true, false, false})
+    EXPECT_EQ(run(store_.keeps_deleted_objects()).value(), keeps);
+  EXPECT_TRUE(url(0).ends_with("/b/my-bucket?fields=softDeletePolicy,versioning"));
 }
 
 struct Row {
@@ -170,7 +261,7 @@ struct Row {
   ErrorCode code;
 };
 
-TEST(GcsAnswerError, EveryStatusHasItsMeaning) {
+TEST(GcsAnswerError, every_status_has_its_meaning) {
   constexpr const char* kNoBucket =
       R"({"error":{"message":"The specified bucket does not exist."}})";
   constexpr const char* kRate =
@@ -179,10 +270,10 @@ TEST(GcsAnswerError, EveryStatusHasItsMeaning) {
   const Row rows[] = {
       {Verb::put_if_absent, 412, "", ErrorCode::already_exists},
       {Verb::put_if_match, 412, "", ErrorCode::precondition},
-      {Verb::get, 404, "", ErrorCode::not_found},
+      {Verb::get, 404, "No such object: b/a", ErrorCode::not_found},
       {Verb::get, 404, kNoBucket, ErrorCode::configuration},
-      {Verb::put, 404, "", ErrorCode::configuration},
-      {Verb::list, 404, "", ErrorCode::configuration},
+      {Verb::put, 404, kNotFound, ErrorCode::configuration},
+      {Verb::list, 404, kNotFound, ErrorCode::configuration},
       {Verb::put_if_absent, 409, "", ErrorCode::unavailable},
       {Verb::put_if_absent, 401, "", ErrorCode::unavailable},
       {Verb::put_if_absent, 403, "", ErrorCode::configuration},
@@ -211,7 +302,7 @@ TEST(GcsAnswerError, EveryStatusHasItsMeaning) {
   EXPECT_FALSE(refusal_of(Verb::get, http::FakeClient::response(500), "").throttled);
 }
 
-TEST(GcsOptions, ReadsUrlAndEnvironment) {
+TEST(GcsOptions, reads_url_and_environment) {
   GcsOptions plain = options_of("gs://my-bucket/x/y/");
   EXPECT_EQ(plain.prefix, "x/y");
   EXPECT_EQ(plain.describe(), "gs://my-bucket/x/y");
@@ -225,14 +316,16 @@ TEST(GcsOptions, ReadsUrlAndEnvironment) {
     EXPECT_FALSE(gcs_options(*parse_store_url(bad, {}), {})) << bad;
 }
 
-TEST(WritePace, ForgetsWhatIsLongAgoAndIsBounded) {
+TEST(WritePace, forgets_what_is_long_ago_and_is_bounded) {
   WritePace pace(1s);
   MonoTime now = MonoTime() + 1h;
-  EXPECT_EQ(pace.next("a", now), now);
-  EXPECT_EQ(pace.next("a", now), now + 1s);
-  EXPECT_EQ(pace.next("a", now), now + 2s);
-  EXPECT_EQ(pace.next("a", now + 10s), now + 10s);
-  for (std::size_t i = 0; i < kPacedNamesMax * 2; ++i) pace.next(std::to_string(i), now + 11s);
+  EXPECT_EQ(pace.turn("a", now), now);
+  pace.written("a", now);
+  EXPECT_EQ(pace.turn("a", now), now + 1s);
+  EXPECT_EQ(pace.turn("a", now + 10s), now + 10s);
+  pace.written("b", now + 10s);
+  EXPECT_EQ(pace.remembered(), 1u);
+  for (std::size_t i = 0; i < kPacedNamesMax * 2; ++i) pace.written(std::to_string(i), now + 11s);
   EXPECT_LE(pace.remembered(), kPacedNamesMax);
 }
 

@@ -7,12 +7,12 @@
 
 namespace weir::objstore::gcs {
 
-/// One request: base, and time for its bytes.
+/// A request is allowed this long, plus time for its bytes.
 inline constexpr Duration kRequestMax = 20s;
 inline constexpr std::uint64_t kBytesPerSecondMin = 1'000'000;
-/// Answers that are not objects: a page of 1,000 objects is about 1 MiB.
+/// The size limit of answers that are not objects: a page of 1,000 objects is about 1 MiB.
 inline constexpr std::size_t kAnswerBytesMax = std::size_t{4} << 20;
-/// Deletions of one call beside each other.
+/// How many deletions of one call run concurrently.
 inline constexpr std::size_t kRemovesInFlight = 16;
 /// The store takes about one write a second of one name.
 inline constexpr Duration kSameNameGap = 1s;
@@ -22,7 +22,9 @@ inline constexpr Duration kTokenServiceMax = 15s;
 inline constexpr Duration kMetadataMax = 3s;
 inline constexpr Duration kMetadataConnectMax = 1s;
 inline constexpr Duration kJwtLife = 1h;
-/// Of a store's own words in our messages.
+/// A web token from the future is refused, and our clock may be a little ahead.
+inline constexpr Duration kJwtDatedBack = 10s;
+/// How much of the store's own message is quoted in ours.
 inline constexpr std::size_t kMessageCharsMax = 300;
 
 }  // namespace weir::objstore::gcs

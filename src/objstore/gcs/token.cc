@@ -20,7 +20,7 @@ std::string base64(std::string_view text) {
   return crypto::base64_encode(as_bytes(text), crypto::Base64::url_safe);
 }
 
-/// {"access_token": …, "expires_in": seconds}.
+/// Parses {"access_token": …, "expires_in": seconds}.
 Result<AccessToken> token_of(const http::ClientResponse& answer, WallMillis now,
                              const std::string& who) {
   auto fields = http::JsonFields::parse(answer.text());
@@ -60,13 +60,15 @@ class GoogleSource final : public TokenSource {
     std::string path = named ? file_ : variable("GOOGLE_APPLICATION_CREDENTIALS");
     named = !path.empty();
     if (!named) path = variable("HOME") + "/.config/gcloud/application_default_credentials.json";
-    auto text =
-        co_await read_small_file({parts_.client.loop(), parts_.workers, parts_.files}, path);
+    FileReader reader{parts_.client.loop(), parts_.workers, parts_.files};
+    auto text = co_await (named ? read_small_file(reader, path) : read_usual_file(reader, path));
     if (text) co_return co_await from_file(path, std::move(*text));
     if (named || !text.error().is(ErrorCode::not_found))
       co_return with_context({ErrorCode::configuration, std::move(text).error().message},
                              "Google credentials file " + path);
-    co_return co_await from_metadata();
+    auto token = co_await from_metadata();
+    if (!token) token.error().message += " (" + text.error().message + ")";
+    co_return token;
   }
   std::string describe() const override { return where_; }
 
@@ -103,7 +105,8 @@ class GoogleSource final : public TokenSource {
           where_);
     co_return fail(ErrorCode::configuration,
                    where_ +
-                       ": type is not service_account or authorized_user; make a key of a "
+                       ": type is not service_account or authorized_user (federation and "
+                       "impersonation are not supported); make a key of a "
                        "service account, or run where there is a metadata server");
   }
 
@@ -138,7 +141,7 @@ class GoogleSource final : public TokenSource {
 Result<std::string> signed_assertion(const ServiceAccount& account, WallMillis now) {
   if (account.email.empty() || account.private_key.empty())
     return fail(ErrorCode::configuration, "the key file lacks client_email or private_key");
-  std::int64_t issued = now.value / 1'000;
+  std::int64_t issued = now.value / 1'000 - kJwtDatedBack / 1s;
   std::string header =
       R"({"alg":"RS256","typ":"JWT","kid":)" + http::json_quote(account.key_id) + "}";
   std::string claims = R"({"iss":)" + http::json_quote(account.email) + R"(,"scope":)" +

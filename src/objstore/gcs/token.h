@@ -25,28 +25,28 @@ struct AccessToken {
   friend bool operator==(const AccessToken&, const AccessToken&) = default;
 };
 
-/// On the client's loop.
+/// The current access token, used on the HTTP client's loop.
 using Tokens = Refreshed<AccessToken>;
 using TokenSource = RefreshSource<AccessToken>;
 
-/// All outlive the source. `variables` is the environment.
+/// The parts outlive the source. `variables` is the environment.
 struct TokenParts {
   http::Client& client;
   rt::Workers& workers;
   rt::FileSystem& files;
   const Variables& variables;
 };
-/// `file` is the URL's; empty if it names none.
+/// Makes the source of tokens. `file` is the key file that the URL names, or empty.
 std::unique_ptr<TokenSource> token_source(TokenParts parts, std::string file);
 
-/// The signed request for a token of a service account: header.claims.signature, RS256. Errors:
-/// configuration.
 struct ServiceAccount {
   std::string email;
   std::string key_id;
   Secret private_key;
   std::string token_uri;
 };
+/// The signed request for a token of a service account: header.claims.signature, RS256. Errors:
+/// configuration.
 Result<std::string> signed_assertion(const ServiceAccount& account, WallMillis now);
 
 }  // namespace weir::objstore::gcs

@@ -43,7 +43,7 @@ class TokenTest : public testing::Test {
   Variables variables_{{"HOME", "/home/a"}};
 };
 
-TEST_F(TokenTest, AServiceAccountSignsForItsToken) {
+TEST_F(TokenTest, a_service_account_signs_for_its_token) {
   write_key("/keys/sa.json", std::string(crypto::kTestPrivateKey));
   client_.answer(200, R"({"access_token":"hunter2","expires_in":3599})");
   variables_["GOOGLE_APPLICATION_CREDENTIALS"] = "/keys/sa.json";
@@ -68,13 +68,16 @@ TEST_F(TokenTest, AServiceAccountSignsForItsToken) {
       crypto::base64_decode(assertion.substr(first + 1, last - first - 1), crypto::Base64::url_safe)
           .value();
   auto claims = http::JsonFields::parse(as_text(claims_bytes)).value();
+  EXPECT_LE(std::stoll(std::string(claims.text("iat"))),
+            runner_.loop().wall_now().value / 1'000 - 10)
+      << "our clock may be ahead";
   EXPECT_EQ(claims.text("iss"), "a@b.c");
   EXPECT_EQ(claims.text("aud"), "https://oauth2.example/token");
   EXPECT_EQ(std::stoll(std::string(claims.text("exp"))),
             std::stoll(std::string(claims.text("iat"))) + 3'600);
 }
 
-TEST_F(TokenTest, WhatIsWrongWithAKeyIsSaidWithoutShowingIt) {
+TEST_F(TokenTest, what_is_wrong_with_a_key_is_said_without_showing_it) {
   write_key("/keys/sa.json", "hunter2");
   EXPECT_EQ(fetch("/keys/sa.json").error().code, ErrorCode::configuration);
   write("/keys/x.json", "hunter2");
@@ -89,7 +92,7 @@ TEST_F(TokenTest, WhatIsWrongWithAKeyIsSaidWithoutShowingIt) {
   EXPECT_EQ(fetch("/keys/z.json").error().code, ErrorCode::unavailable);
 }
 
-TEST_F(TokenTest, AUserOfGcloudTradesTheRefreshToken) {
+TEST_F(TokenTest, a_user_of_gcloud_trades_the_refresh_token) {
   write("/home/a/.config/gcloud/application_default_credentials.json",
         R"({"type":"authorized_user","client_id":"c","client_secret":"s","refresh_token":"r/1"})");
   client_.answer(200, R"({"access_token":"t","expires_in":3599})");
@@ -98,7 +101,7 @@ TEST_F(TokenTest, AUserOfGcloudTradesTheRefreshToken) {
   EXPECT_NE(client_.sent_body(0).find("refresh_token=r%2F1"), std::string::npos);
 }
 
-TEST_F(TokenTest, WithoutAFileTheMetadataServerIsAsked) {
+TEST_F(TokenTest, without_a_file_the_metadata_server_is_asked) {
   client_.answer(200, R"({"access_token":"t","expires_in":1000,"token_type":"Bearer"})");
   auto got = fetch();
   ASSERT_TRUE(got) << describe(got.error());
@@ -113,6 +116,16 @@ TEST_F(TokenTest, WithoutAFileTheMetadataServerIsAsked) {
   auto none = fetch();
   EXPECT_EQ(none.error().code, ErrorCode::unavailable);
   EXPECT_NE(none.error().message.find("GOOGLE_APPLICATION_CREDENTIALS"), std::string::npos);
+}
+
+TEST_F(TokenTest, a_file_that_cannot_be_opened_is_passed_over_unless_somebody_named_it) {
+  std::string path = "/home/a/.config/gcloud/application_default_credentials.json";
+  write(path + "/in-a-directory", "x");
+  client_.answer(200, R"({"access_token":"t","expires_in":1000})");
+  EXPECT_TRUE(fetch());
+  client_.answer_error(ErrorCode::unavailable);
+  EXPECT_TRUE(fetch().error().message.contains(path));
+  EXPECT_EQ(fetch(path).error().code, ErrorCode::configuration);
 }
 
 }  // namespace

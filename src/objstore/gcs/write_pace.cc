@@ -6,21 +6,20 @@
 
 namespace weir::objstore::gcs {
 
-MonoTime WritePace::next(const std::string& name, MonoTime now) {
-  if (gap_ <= 0s) return now;
-  while (!order_.empty() &&
-         (order_.front().first + gap_ <= now || order_.size() >= kPacedNamesMax)) {
-    auto& [turn, old] = order_.front();
+MonoTime WritePace::turn(const std::string& name, MonoTime now) const {
+  auto found = turns_.find(name);
+  return found == turns_.end() ? now : std::max(now, found->second);
+}
+
+void WritePace::written(const std::string& name, MonoTime now) {
+  while (!order_.empty() && (order_.front().first <= now || order_.size() >= kPacedNamesMax)) {
+    auto& [at, old] = order_.front();
     auto found = turns_.find(old);
-    if (found != turns_.end() && found->second <= turn) turns_.erase(found);
+    if (found != turns_.end() && found->second <= at) turns_.erase(found);
     order_.pop_front();
   }
-  MonoTime turn = now;
-  auto found = turns_.find(name);
-  if (found != turns_.end()) turn = std::max(now, found->second + gap_);
-  turns_.insert_or_assign(name, turn);
-  order_.emplace_back(turn, name);
-  return turn;
+  turns_.insert_or_assign(name, now + gap_);
+  order_.emplace_back(now + gap_, name);
 }
 
 }  // namespace weir::objstore::gcs

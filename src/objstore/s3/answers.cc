@@ -26,7 +26,7 @@ int digit_value(char c) {
   return -1;
 }
 
-/// As some stores escape keys on their own account: %XX, and + for a space.
+/// Undoes the escaping that some stores apply to keys unasked: %XX, and + for a space.
 std::string unescaped(std::string_view text) {
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {

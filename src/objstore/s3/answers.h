@@ -2,6 +2,8 @@
 //
 // A store may be of another make than Amazon's, so that nothing here insists on more than it needs.
 // Errors are `corrupt`.
+//
+// Tests: s3_store_test.cc, multipart_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +28,7 @@ struct ListedObject {
 };
 struct ListAnswer {
   std::vector<ListedObject> objects;
-  /// For the next page; empty at the end.
+  /// The continuation token for the next page; empty at the end.
   std::string next;
 };
 Result<ListAnswer> parse_list(std::string_view text);
@@ -40,12 +42,12 @@ struct DeleteFailure {
 };
 Result<std::vector<DeleteFailure>> parse_delete(std::string_view text);
 
-/// Of CreateMultipartUpload.
+/// Extracts the upload id from the answer to CreateMultipartUpload.
 Result<std::string> parse_upload_id(std::string_view text);
 struct UploadedPart {
   int number = 0;
   std::string etag;
-  /// As it was sent; empty without checksums.
+  /// The part's checksum as it was sent; empty without checksums.
   std::string checksum;
 };
 std::string complete_request(const std::vector<UploadedPart>& parts);
@@ -69,7 +71,7 @@ struct UploadsAnswer {
 };
 Result<UploadsAnswer> parse_uploads(std::string_view text);
 
-/// Of CreateSession.
+/// Extracts the session's credentials from the answer to CreateSession.
 Result<aws::Credentials> parse_session(std::string_view text);
 
 }  // namespace weir::objstore::s3

@@ -21,6 +21,7 @@ Facts facts_of(Call call) {
     case Call::head: return {"HeadObject", "s3:GetObject", false};
     case Call::list: return {"ListObjectsV2", "s3:ListBucket", false};
     case Call::remove: return {"DeleteObjects", "s3:DeleteObject", true};
+    case Call::remove_one: return {"DeleteObject", "s3:DeleteObject", true};
     // What these leave behind is no object yet.
     case Call::create_upload: return {"CreateMultipartUpload", "s3:PutObject", false};
     case Call::upload_part: return {"UploadPart", "s3:PutObject", false};

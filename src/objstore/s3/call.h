@@ -1,4 +1,6 @@
 // The requests of the S3 protocol that the driver makes.
+//
+// Tests: answer_error_test.cc.
 #pragma once
 
 #include <string_view>
@@ -14,6 +16,7 @@ enum class Call : unsigned char {
   head,
   list,
   remove,
+  remove_one,
   create_upload,
   upload_part,
   complete_upload,
@@ -22,9 +25,9 @@ enum class Call : unsigned char {
   create_session,
 };
 
-/// Amazon's name: "PutObject".
+/// Amazon's name for the call, such as "PutObject".
 std::string_view to_string(Call call);
-/// What a policy must allow for it: "s3:PutObject".
+/// The permission that the call needs, such as "s3:PutObject".
 std::string_view permission_of(Call call);
 /// Whether a request may change an object, so that a lost answer leaves its outcome unknown.
 bool changes_objects(Call call);

@@ -28,7 +28,7 @@ class S3Server : public testing::TestWithParam<StoreHarnessMaker> {
 };
 
 // More rounds than the suite has, since this is what the commit log stands on.
-TEST_P(S3Server, OfSixteenRacingCreatorsOneWinsTwoHundredTimes) {
+TEST_P(S3Server, of_sixteen_racing_creators_one_wins_two_hundred_times) {
   for (int round = 0; round < 200; ++round) {
     std::string name = "race200/" + std::to_string(round);
     std::vector<rt::Task<Result<std::string>>> tasks;
@@ -51,7 +51,7 @@ TEST_P(S3Server, OfSixteenRacingCreatorsOneWinsTwoHundredTimes) {
   }
 }
 
-TEST_P(S3Server, KeepsAnObjectThatWentUpInParts) {
+TEST_P(S3Server, keeps_an_object_that_went_up_in_parts) {
   std::string body = pattern_bytes((std::size_t{70} << 20) + 12'345, 7);
   auto etag = run(server_.store().put("parts", chain_of(body)));
   ASSERT_TRUE(etag) << describe(etag.error());
@@ -62,17 +62,17 @@ TEST_P(S3Server, KeepsAnObjectThatWentUpInParts) {
   auto got = run(server_.store().get("parts"));
   ASSERT_TRUE(got) << describe(got.error());
   EXPECT_TRUE(as_text(got->view()) == body);
-  auto aborted = run(server_.store().abort_stale_uploads());
+  auto aborted = run(server_.store().abort_stale_uploads([](std::string_view) { return true; }));
   ASSERT_TRUE(aborted) << describe(aborted.error());
   EXPECT_EQ(*aborted, 0u);
 }
 
-TEST_P(S3Server, ReachesItsBucket) {
+TEST_P(S3Server, reaches_its_bucket) {
   auto reached = run(server_.store().reach(server_.runner().loop().now() + 5s));
   EXPECT_TRUE(reached) << describe(reached.error());
 }
 
-TEST_P(S3Server, DeletesMoreThanOneCallTakes) {
+TEST_P(S3Server, deletes_more_than_one_call_takes) {
   std::vector<std::string> names;
   for (int i = 0; i < 2'100; ++i) names.push_back("many/" + std::to_string(i));
   for (int i = 0; i < 2'100; i += 700)

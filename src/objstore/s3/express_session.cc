@@ -1,7 +1,9 @@
 #include "objstore/s3/express_session.h"
 
 #include "objstore/s3/answers.h"
+#include "objstore/s3/http_date.h"
 #include "objstore/s3/limits.h"
+#include "objstore/s3/object_fields.h"
 
 namespace weir::objstore::s3 {
 
@@ -26,22 +28,30 @@ void ExpressSession::refused(const aws::Credentials& used) {
 }
 
 rt::Task<Result<aws::Credentials>> ExpressSession::create() {
-  Trip trip;
+  AnswerHints hints;
+  // No mode is named, so the session gets what the policy allows, if only to read.
+  http::HeaderFields fields;
+  add_encryption_fields(fields, connection_.options());
   Result<http::ClientResponse> answer =
       co_await connection_.send({.call = Call::create_session,
                                  .method = http::Method::get,
                                  .key = "",
                                  .query = "session",
-                                 .headers = {{"x-amz-create-session-mode", "ReadWrite"}},
+                                 .headers = std::move(fields),
                                  .answer_bytes_max = kAnswerBytesMax,
                                  .timeout = kRequestTimeout},
-                                trip);
+                                hints);
   Result<aws::Credentials> session =
       answer ? parse_session(answer->text())
              : Result<aws::Credentials>(std::unexpected(answer.error()));
   // The request that wants a session was not sent, so its outcome is known.
   if (!session && !session.error().is(ErrorCode::configuration))
     session.error().code = ErrorCode::unavailable;
+  // The session's expiry is given by the store's clock, and ours may be off by more than a session
+  // lasts.
+  const std::string* date = session ? answer->header("date") : nullptr;
+  if (auto begun = date ? parse_http_date(*date) : std::nullopt; begun && session->expires_at)
+    session->expires_at->value += loop_.wall_now().value - begun->value;
   co_return session;
 }
 
@@ -59,7 +69,7 @@ rt::Task<Result<aws::Credentials>> ExpressSession::credentials(MonoTime deadline
   if (made) session_ = *made;
   if (!made) last_error_ = made.error();
   created_.notify_all();
-  // The old one serves to its end.
+  // The old session is used until it expires.
   if (!made && good()) co_return *session_;
   co_return made;
 }

@@ -5,6 +5,8 @@
 // a session, early, while the others go on with the old one.
 //
 // Lives on the client's loop.
+//
+// Tests: multipart_test.cc.
 #pragma once
 
 #include <optional>
@@ -17,7 +19,7 @@ namespace weir::objstore::s3 {
 
 class ExpressSession final : public aws::CredentialsProvider {
  public:
-  /// All outlive it.
+  /// The arguments outlive the session.
   ExpressSession(http::Client& client, aws::CredentialsProvider& credentials,
                  const S3Options& options);
 
@@ -35,7 +37,7 @@ class ExpressSession final : public aws::CredentialsProvider {
   Connection connection_;
   std::optional<aws::Credentials> session_;
   bool creating_ = false;
-  /// Of the last attempt, for those who waited for it.
+  /// The error of the last renewal, kept for the requests that waited for it.
   Error last_error_;
   rt::Event created_;
 };

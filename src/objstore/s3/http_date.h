@@ -1,4 +1,6 @@
 // Points in time as HTTP writes them.
+//
+// Tests: answer_error_test.cc.
 #pragma once
 
 #include <optional>
@@ -8,7 +10,8 @@
 
 namespace weir::objstore::s3 {
 
-/// "Fri, 24 May 2013 00:00:00 GMT" (RFC 9110). Nothing if it is something else.
+/// Parses a date such as "Fri, 24 May 2013 00:00:00 GMT" (RFC 9110); returns nothing for any other
+/// form.
 std::optional<WallMillis> parse_http_date(std::string_view text);
 
 }  // namespace weir::objstore::s3

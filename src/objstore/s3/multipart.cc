@@ -34,11 +34,11 @@ std::vector<BytesChain> cut(const BytesChain& body, std::size_t bytes) {
 }
 
 MultipartUpload::MultipartUpload(Connection& connection, std::string key, BytesChain body,
-                                 Trip& trip)
+                                 AnswerHints& hints)
     : connection_(connection),
       key_(std::move(key)),
       bodies_(cut(body, kPartBytes)),
-      trip_(trip),
+      hints_(hints),
       parts_(bodies_.size()) {}
 
 rt::Task<Result<std::string>> MultipartUpload::run() {
@@ -64,16 +64,16 @@ rt::Task<Result<std::string>> MultipartUpload::run() {
 }
 
 rt::Task<Result<std::string>> MultipartUpload::create() {
-  Ask ask{.call = Call::create_upload,
-          .method = http::Method::post,
-          .key = key_,
-          .query = "uploads=",
-          .answer_bytes_max = kAnswerBytesMax,
-          .timeout = kRequestTimeout};
-  add_object_fields(ask.headers, connection_.options());
+  RequestSpec spec{.call = Call::create_upload,
+                   .method = http::Method::post,
+                   .key = key_,
+                   .query = "uploads=",
+                   .answer_bytes_max = kAnswerBytesMax,
+                   .timeout = kRequestTimeout};
+  add_object_fields(spec.headers, connection_.options());
   if (connection_.options().checksum)
-    ask.headers.emplace_back("x-amz-checksum-algorithm", "CRC32C");
-  Result<http::ClientResponse> answer = co_await connection_.send(std::move(ask), trip_);
+    spec.headers.emplace_back("x-amz-checksum-algorithm", "CRC32C");
+  Result<http::ClientResponse> answer = co_await connection_.send(std::move(spec), hints_);
   if (!answer) co_return std::unexpected(answer.error());
   Result<std::string> id = parse_upload_id(answer->text());
   if (!id) co_return fail(ErrorCode::unavailable, id.error().message);
@@ -93,19 +93,20 @@ rt::Task<void> MultipartUpload::send_parts() {
 
 rt::Task<Result<UploadedPart>> MultipartUpload::send_part(int number, BytesChain body) {
   UploadedPart part{.number = number, .etag = "", .checksum = ""};
-  Ask ask{.call = Call::upload_part,
-          .method = http::Method::put,
-          .key = key_,
-          .query = "partNumber=" + std::to_string(number) + "&uploadId=" + aws::uri_escape(id_),
-          .body = std::move(body),
-          .answer_bytes_max = kAnswerBytesMax,
-          .timeout = kRequestTimeout};
-  ask.timeout += timeout_for(ask.body.size());
+  RequestSpec spec{
+      .call = Call::upload_part,
+      .method = http::Method::put,
+      .key = key_,
+      .query = "partNumber=" + std::to_string(number) + "&uploadId=" + aws::uri_escape(id_),
+      .body = std::move(body),
+      .answer_bytes_max = kAnswerBytesMax,
+      .timeout = kRequestTimeout};
+  spec.timeout += timeout_for(spec.body.size());
   if (connection_.options().checksum) {
-    part.checksum = checksum_of(ask.body);
-    ask.headers.emplace_back(kChecksumField, part.checksum);
+    part.checksum = checksum_of(spec.body);
+    spec.headers.emplace_back(kChecksumField, part.checksum);
   }
-  Result<http::ClientResponse> answer = co_await connection_.send(std::move(ask), trip_);
+  Result<http::ClientResponse> answer = co_await connection_.send(std::move(spec), hints_);
   if (!answer) {
     Error error = answer.error();
     // A part is no object yet.
@@ -120,22 +121,22 @@ rt::Task<Result<UploadedPart>> MultipartUpload::send_part(int number, BytesChain
 }
 
 rt::Task<Result<std::string>> MultipartUpload::complete() {
-  Ask ask{.call = Call::complete_upload,
-          .method = http::Method::post,
-          .key = key_,
-          .query = "uploadId=" + aws::uri_escape(id_),
-          .headers = {{"content-type", "application/xml"}},
-          .body = BytesChain(SharedBytes::copy_of(as_bytes(complete_request(parts_)))),
-          .answer_bytes_max = kAnswerBytesMax,
-          // S3 may think for minutes, and keeps the connection alive meanwhile.
-          .timeout = kWholeObjectTimeout};
-  Result<http::ClientResponse> answer = co_await connection_.send(std::move(ask), trip_);
+  RequestSpec spec{.call = Call::complete_upload,
+                   .method = http::Method::post,
+                   .key = key_,
+                   .query = "uploadId=" + aws::uri_escape(id_),
+                   .headers = {{"content-type", "application/xml"}},
+                   .body = BytesChain(SharedBytes::copy_of(as_bytes(complete_request(parts_)))),
+                   .answer_bytes_max = kAnswerBytesMax,
+                   // S3 may think for minutes, and keeps the connection alive meanwhile.
+                   .timeout = kWholeObjectTimeout};
+  Result<http::ClientResponse> answer = co_await connection_.send(std::move(spec), hints_);
   if (!answer) co_return std::unexpected(answer.error());
   Result<CompleteAnswer> completed = parse_complete(answer->text());
   if (!completed) co_return fail(ErrorCode::unknown_outcome, completed.error().message);
   if (!completed->error_code.empty())
     co_return std::unexpected(connection_.error_inside(Call::complete_upload, completed->error_code,
-                                                       completed->error_message, trip_));
+                                                       completed->error_message, hints_));
   co_return std::move(completed->etag);
 }
 
@@ -147,11 +148,11 @@ rt::Task<void> MultipartUpload::give_up() {
                                    .query = "uploadId=" + aws::uri_escape(id_),
                                    .answer_bytes_max = kAnswerBytesMax,
                                    .timeout = kRequestTimeout},
-                                  trip_);
+                                  hints_);
 }
 
 rt::Task<Result<std::size_t>> abort_stale_uploads(Connection& connection, std::string key_prefix,
-                                                  Trip& trip) {
+                                                  NameTest is_ours, AnswerHints& hints) {
   WallMillis limit(connection.client().loop().wall_now().value - kUploadStaleAfter / 1ms);
   std::size_t aborted = 0;
   UploadsAnswer page;
@@ -166,13 +167,14 @@ rt::Task<Result<std::size_t>> abort_stale_uploads(Connection& connection, std::s
                                   .query = std::move(query),
                                   .answer_bytes_max = kAnswerBytesMax,
                                   .timeout = kRequestTimeout},
-                                 trip);
+                                 hints);
     if (!answer) co_return std::unexpected(answer.error());
     Result<UploadsAnswer> next = parse_uploads(answer->text());
     if (!next) co_return std::unexpected(next.error());
     page = std::move(*next);
     for (const StaleUpload& upload : page.uploads) {
       if (!upload.begun || *upload.begun > limit || !upload.key.starts_with(key_prefix)) continue;
+      if (!is_ours(upload.key.substr(key_prefix.size()))) continue;
       Result<http::ClientResponse> gone =
           co_await connection.send({.call = Call::abort_upload,
                                     .method = http::Method::remove,
@@ -180,7 +182,7 @@ rt::Task<Result<std::size_t>> abort_stale_uploads(Connection& connection, std::s
                                     .query = "uploadId=" + aws::uri_escape(upload.id),
                                     .answer_bytes_max = kAnswerBytesMax,
                                     .timeout = kRequestTimeout},
-                                   trip);
+                                   hints);
       if (gone) ++aborted;
     }
   } while (!page.next_key.empty());

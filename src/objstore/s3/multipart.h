@@ -13,16 +13,16 @@
 
 namespace weir::objstore::s3 {
 
-/// More time for more bytes, at 1 MiB/s.
+/// The timeout of a request, which grows by a second for each MiB.
 Duration timeout_for(std::uint64_t bytes);
-/// A decimal number, and nothing else.
+/// Parses a decimal number, and nothing else.
 std::optional<std::uint64_t> parse_size(std::string_view text);
 
 class MultipartUpload {
  public:
-  /// Connection and trip outlive it.
-  MultipartUpload(Connection& connection, std::string key, BytesChain body, Trip& trip);
-  /// Once; on the client's loop. The object's etag.
+  /// `connection` and `hints` outlive the upload.
+  MultipartUpload(Connection& connection, std::string key, BytesChain body, AnswerHints& hints);
+  /// Performs the upload and returns the object's etag. Call it once, on the HTTP client's loop.
   rt::Task<Result<std::string>> run();
 
  private:
@@ -35,19 +35,23 @@ class MultipartUpload {
   Connection& connection_;
   std::string key_;
   std::vector<BytesChain> bodies_;
-  Trip& trip_;
+  AnswerHints& hints_;
   std::string id_;
   std::vector<UploadedPart> parts_;
-  /// The next that nobody has begun.
+  /// The index of the next part that has not been started.
   std::size_t next_ = 0;
   Result<void> failure_;
 };
 
-/// `body` in pieces of `bytes`, the last one shorter. Nothing is copied.
+/// Cuts `body` into pieces of `bytes`; the last one may be shorter. Nothing is copied.
 std::vector<BytesChain> cut(const BytesChain& body, std::size_t bytes);
 
-/// Aborts uploads of keys with that prefix that are older than kUploadStaleAfter; their number.
+using NameTest = bool (*)(std::string_view name);
+
+/// Aborts uploads that are older than kUploadStaleAfter, and returns their number. Other programs
+/// may use the bucket, too, so only those are touched whose key is the prefix and a name that
+/// `is_ours`.
 rt::Task<Result<std::size_t>> abort_stale_uploads(Connection& connection, std::string key_prefix,
-                                                  Trip& trip);
+                                                  NameTest is_ours, AnswerHints& hints);
 
 }  // namespace weir::objstore::s3

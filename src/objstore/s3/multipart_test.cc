@@ -59,7 +59,7 @@ Result<http::ClientResponse> upload_answer(const http::ClientRequest& request) {
 
 BytesChain large() { return BytesChain(SharedBytes(Buffer::make(kMultipartBytesMin + 1))); }
 
-TEST_F(RemoteTest, ALargeBodyGoesUpInPartsAndIsCompletedInOrder) {
+TEST_F(RemoteTest, a_large_body_goes_up_in_parts_and_is_completed_in_order) {
   open("s3://bucket/p?region=r");
   client_.handler = upload_answer;
   EXPECT_EQ(run(store_->put("big", large())), "whole-5");
@@ -72,7 +72,7 @@ TEST_F(RemoteTest, ALargeBodyGoesUpInPartsAndIsCompletedInOrder) {
   EXPECT_EQ(count(Method::remove, ""), 0u);
 }
 
-TEST_F(RemoteTest, AFailedPartEndsTheUploadWithoutDoubt) {
+TEST_F(RemoteTest, a_failed_part_ends_the_upload_without_doubt) {
   open("s3://bucket/p?region=r");
   client_.handler = [](const http::ClientRequest& request) -> Result<http::ClientResponse> {
     if (request.url.find("partNumber=2&") != std::string::npos)
@@ -86,7 +86,7 @@ TEST_F(RemoteTest, AFailedPartEndsTheUploadWithoutDoubt) {
   EXPECT_EQ(count(Method::post, "?uploadId="), 0u);
 }
 
-TEST_F(RemoteTest, ACompletionMayFailInsideASuccess) {
+TEST_F(RemoteTest, a_completion_may_fail_inside_a_success) {
   open("s3://bucket/p?region=r");
   client_.handler = [](const http::ClientRequest& request) -> Result<http::ClientResponse> {
     if (request.url.find("?uploadId=") != std::string::npos && request.method == Method::post)
@@ -100,14 +100,14 @@ TEST_F(RemoteTest, ACompletionMayFailInsideASuccess) {
   EXPECT_EQ(count(Method::remove, ""), 0u);
 }
 
-TEST_F(RemoteTest, ConditionalWritesAreOneRequestWhateverTheirSize) {
+TEST_F(RemoteTest, conditional_writes_are_one_request_whatever_their_size) {
   open("s3://bucket/p?region=r");
   client_.answer(200, "", {{"etag", "\"e\""}});
   EXPECT_EQ(run(store_->put_if_absent("big", large())), "e");
   EXPECT_EQ(client_.requests.size(), 1u);
 }
 
-TEST_F(RemoteTest, OldUploadsOfOurPrefixAreAborted) {
+TEST_F(RemoteTest, old_uploads_of_our_prefix_are_aborted) {
   open("s3://bucket/p?region=r");
   std::string upload = "<Upload><Key>p/a</Key><UploadId>1</UploadId><Initiated>";
   client_.answer(200,
@@ -120,12 +120,12 @@ TEST_F(RemoteTest, OldUploadsOfOurPrefixAreAborted) {
                  "<ListMultipartUploadsResult><Upload><Key>other/a</Key><UploadId>2</UploadId>"
                  "<Initiated>1970-01-01T00:00:00Z</Initiated></Upload>"
                  "</ListMultipartUploadsResult>");
-  EXPECT_EQ(run(store_->abort_stale_uploads()), 1u);
+  EXPECT_EQ(run(store_->abort_stale_uploads([](std::string_view) { return true; })), 1u);
   EXPECT_TRUE(client_.requests[1].url.ends_with("p/a?uploadId=1"));
   EXPECT_TRUE(client_.requests[2].url.ends_with("&prefix=p%2F&key-marker=k&upload-id-marker=i"));
 }
 
-TEST(S3Multipart, CutsWithoutCopying) {
+TEST(S3Multipart, cuts_without_copying) {
   BytesChain body;
   SharedBytes first = SharedBytes::copy_of(as_bytes("0123456"));
   body.append(first);
@@ -149,7 +149,7 @@ std::string session(const std::string& key, const std::string& until) {
          until + "</Expiration></Credentials></CreateSessionResult>";
 }
 
-TEST_F(RemoteTest, ADirectoryBucketIsUsedThroughASession) {
+TEST_F(RemoteTest, a_directory_bucket_is_used_through_a_session) {
   open(kDirectoryBucket);
   client_.answer(200, session("SESSION", "2099-01-01T00:00:00Z"));
   client_.answer(200, "", {{"etag", "\"e\""}});
@@ -165,10 +165,10 @@ TEST_F(RemoteTest, ADirectoryBucketIsUsedThroughASession) {
   EXPECT_EQ(client_.sent_header(1, "x-amz-s3session-token"), "tok");
 }
 
-TEST_F(RemoteTest, AnExpiredOrRefusedSessionIsMadeAnew) {
+TEST_F(RemoteTest, an_expired_or_refused_session_is_made_anew) {
   open(kDirectoryBucket);
   client_.answer(200, session("ONE", "1970-01-01T00:00:01Z"));
-  client_.answer(200);
+  client_.answer(200, "", {{"etag", "\"e\""}});
   EXPECT_TRUE(run(store_->put("a", chain_of("x"))));
   client_.answer(200, session("TWO", "2099-01-01T00:00:00Z"));
   client_.answer(400, "<Error><Code>ExpiredToken</Code></Error>");
@@ -176,12 +176,12 @@ TEST_F(RemoteTest, AnExpiredOrRefusedSessionIsMadeAnew) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::unavailable);
   client_.answer(200, session("THREE", "2099-01-01T00:00:00Z"));
-  client_.answer(200);
+  client_.answer(200, "", {{"etag", "\"e\""}});
   EXPECT_TRUE(run(store_->put("a", chain_of("x"))));
   EXPECT_EQ(client_.requests.size(), 6u);
 }
 
-TEST_F(RemoteTest, WithoutASessionNothingWasApplied) {
+TEST_F(RemoteTest, without_a_session_nothing_was_applied) {
   open(kDirectoryBucket);
   client_.answer_error(ErrorCode::timed_out);
   client_.answer(403, "<Error><Code>AccessDenied</Code></Error>");
@@ -195,7 +195,7 @@ TEST_F(RemoteTest, WithoutASessionNothingWasApplied) {
   EXPECT_EQ(client_.requests.size(), 3u);
 }
 
-TEST_F(RemoteTest, ManyRequestsShareOneSession) {
+TEST_F(RemoteTest, many_requests_share_one_session) {
   open(kDirectoryBucket);
   client_.handler = [](const http::ClientRequest& request) -> Result<http::ClientResponse> {
     if (request.url.ends_with("?session"))
@@ -208,7 +208,7 @@ TEST_F(RemoteTest, ManyRequestsShareOneSession) {
   EXPECT_EQ(count(Method::get, "?session"), 1u);
 }
 
-TEST_F(RemoteTest, ADirectoryBucketIsListedByWholeDirectories) {
+TEST_F(RemoteTest, a_directory_bucket_is_listed_by_whole_directories) {
   open(kDirectoryBucket);
   client_.answer(200, session("S", "2099-01-01T00:00:00Z"));
   client_.answer(200,
@@ -221,6 +221,39 @@ TEST_F(RemoteTest, ADirectoryBucketIsListedByWholeDirectories) {
   ASSERT_TRUE(page);
   EXPECT_EQ(page->objects.size(), 2u);
   EXPECT_TRUE(client_.requests[1].url.ends_with("&prefix=p%2Fdata%2F")) << client_.requests[1].url;
+}
+
+TEST_F(RemoteTest, a_session_is_told_the_encryption_and_takes_the_rights_that_it_gets) {
+  open(std::string(kDirectoryBucket) + "&sse=aws:kms&sse_kms_key_id=k");
+  client_.answer(200, session("S", "2099-01-01T00:00:00Z"));
+  client_.answer(200, "x", {{"etag", "e"}});
+  EXPECT_TRUE(run(store_->get("a")));
+  EXPECT_EQ(client_.sent_header(0, "x-amz-server-side-encryption"), "aws:kms");
+  EXPECT_EQ(client_.sent_header(0, "x-amz-server-side-encryption-aws-kms-key-id"), "k");
+  EXPECT_EQ(client_.sent_header(0, "x-amz-create-session-mode"), "none");
+}
+
+TEST_F(RemoteTest, a_session_lasts_by_the_stores_clock) {
+  open(kDirectoryBucket);
+  client_.handler = [](const http::ClientRequest&) {
+    return FakeClient::response(200, session("S", "2013-05-24T00:05:00Z"),
+                                {{"date", "Fri, 24 May 2013 00:00:00 GMT"}, {"etag", "e"}});
+  };
+  EXPECT_TRUE(run(store_->get("a")));
+  EXPECT_TRUE(run(store_->get("a")));
+  EXPECT_EQ(count(Method::get, "?session"), 1u);
+}
+
+TEST_F(RemoteTest, an_upload_in_parts_holds_the_body_until_it_ends) {
+  open("s3://bucket/p?region=r");
+  Loan body(large());
+  client_.handler = [&](const http::ClientRequest& request) {
+    client_.requests.clear();
+    EXPECT_FALSE(body.returned()) << request.url;
+    return upload_answer(request);
+  };
+  EXPECT_TRUE(run(store_->put("big", body.lend())));
+  EXPECT_TRUE(body.returned());
 }
 
 }  // namespace

@@ -24,6 +24,10 @@ void add_object_fields(http::HeaderFields& fields, const S3Options& options) {
   if (!options.storage_class.empty())
     fields.emplace_back("x-amz-storage-class", options.storage_class);
   if (!options.tags.empty()) fields.emplace_back("x-amz-tagging", options.tags);
+  add_encryption_fields(fields, options);
+}
+
+void add_encryption_fields(http::HeaderFields& fields, const S3Options& options) {
   if (options.sse.empty()) return;
   fields.emplace_back("x-amz-server-side-encryption", options.sse);
   if (!options.sse_kms_key_id.empty())

@@ -1,4 +1,6 @@
 // Header fields of requests that write objects. Pure.
+//
+// Tests: s3_store_test.cc.
 #pragma once
 
 #include <string>
@@ -13,8 +15,11 @@ namespace weir::objstore::s3 {
 std::string checksum_of(const BytesChain& body);
 std::string checksum_of(Bytes body);
 
-/// Storage class, encryption, tags: what a new object gets.
+/// Adds the storage class, encryption and tags of a new object.
 void add_object_fields(http::HeaderFields& fields, const S3Options& options);
+/// Adds only the encryption fields. A directory bucket wants the same for a session as for its
+/// objects.
+void add_encryption_fields(http::HeaderFields& fields, const S3Options& options);
 
 inline constexpr std::string_view kChecksumField = "x-amz-checksum-crc32c";
 

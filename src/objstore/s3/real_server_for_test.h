@@ -1,7 +1,8 @@
 // For tests only: the driver against a server that runs outside, named by the environment.
 //
-//   WEIR_TEST_S3_URL   s3://bucket?endpoint=http://…; without it, tests that need a server are left
-//   out WEIR_TEST_S3_KEY, WEIR_TEST_S3_SECRET
+//   WEIR_TEST_S3_URL      s3://bucket?endpoint=http://…; if unset, these tests are left out
+//   WEIR_TEST_S3_KEY      the access key id
+//   WEIR_TEST_S3_SECRET   the secret access key
 //
 // tests/stores starts servers and runs these tests.
 #pragma once

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "objstore/aws/lower_case.h"
 #include "objstore/limits.h"
 #include "objstore/object_name.h"
 
@@ -116,19 +117,14 @@ std::string zone_of(std::string_view bucket) {
   return at == std::string_view::npos ? "" : std::string(bucket.substr(at + 2));
 }
 
-struct AmazonChoice {
-  bool dual_stack = false;
-  bool fips = false;
-};
-
-std::string amazon_endpoint(const S3Options& options, AmazonChoice choice) {
+std::string amazon_endpoint(const S3Options& options) {
+  aws::EndpointChoice choice = options.endpoint_choice;
   std::string host = options.is_directory_bucket() ? "s3express" : std::string("s3");
   if (choice.fips) host += "-fips";
   if (options.is_directory_bucket()) host += "-" + options.zone;
   if (choice.dual_stack) host += ".dualstack";
-  host += "." + options.region + ".amazonaws.com";
-  if (options.region.starts_with("cn-")) host += ".cn";
-  return "https://" + host;
+  return "https://" + host + "." + options.region + "." +
+         std::string(aws::domain_of(options.region));
 }
 
 std::string variable(const Variables& variables, std::initializer_list<std::string_view> names) {
@@ -138,10 +134,25 @@ std::string variable(const Variables& variables, std::initializer_list<std::stri
   return "";
 }
 
+/// Returns the endpoint that the environment names, or "". AWS_ENDPOINT and AWS_ALLOW_HTTP mean
+/// what they mean to programs that are built on Apache Arrow's object_store.
+Result<std::string> endpoint_of_environment(const Variables& variables) {
+  std::string endpoint = variable(variables, {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
+  if (!endpoint.empty()) return endpoint;
+  endpoint = variable(variables, {"AWS_ENDPOINT"});
+  constexpr std::array<std::string_view, 5> kYes = {"true", "1", "on", "yes", "y"};
+  std::string allowed = aws::lower(variable(variables, {"AWS_ALLOW_HTTP"}));
+  if (endpoint.starts_with("http://") && std::ranges::find(kYes, allowed) == kYes.end())
+    return wrong("AWS_ENDPOINT names plain http; use https, or set AWS_ALLOW_HTTP=true");
+  return endpoint;
+}
+
 Result<void> check_directory_bucket(const S3Options& options) {
   if (!options.is_directory_bucket()) return {};
   if (!options.tags.empty() || !options.storage_class.empty())
     return wrong("a directory bucket knows neither tags nor storage_class; leave them out");
+  if (options.sse == "aws:kms:dsse")
+    return wrong("a directory bucket knows no aws:kms:dsse; write sse=aws:kms");
   if (options.path_style) return wrong("a directory bucket is reached by virtual host only");
   return {};
 }
@@ -178,20 +189,26 @@ Result<S3Options> s3_options(const StoreUrl& url, const Variables& variables,
   if (payload == "unsigned") options.payload = PayloadSigning::never;
   options.sse = reader.one_of("sse", {"AES256", "aws:kms", "aws:kms:dsse"});
   options.sse_kms_key_id = reader.text("sse_kms_key_id");
-  options.sse_bucket_key = reader.flag("sse_bucket_key").value_or(false);
+  std::optional<bool> bucket_key = reader.flag("sse_bucket_key");
   options.storage_class = reader.text("storage_class");
   options.tags = reader.text("tags");
-  AmazonChoice choice{.dual_stack = reader.flag("dual_stack").value_or(false),
-                      .fips = reader.flag("fips").value_or(false)};
+  options.endpoint_choice = {.dual_stack = reader.flag("dual_stack").value_or(false),
+                             .fips = reader.flag("fips").value_or(false)};
   std::optional<bool> path_style = reader.flag("path_style");
   if (reader.error()) return std::unexpected(*reader.error());
 
   std::string endpoint = reader.text("endpoint");
-  if (endpoint.empty()) endpoint = variable(variables, {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"});
+  if (endpoint.empty()) {
+    auto named = endpoint_of_environment(variables);
+    if (!named) return std::unexpected(named.error());
+    endpoint = std::move(*named);
+  }
+  // Without a bucket key Amazon bills a call of KMS for each request.
+  options.sse_bucket_key = bucket_key.value_or(options.sse == "aws:kms" && endpoint.empty());
   options.region = reader.text("region");
   if (options.region.empty())
     options.region = variable(variables, {"AWS_REGION", "AWS_DEFAULT_REGION"});
-  // Stores of others have one region, whose name most of them do not look at.
+  // Other vendors' stores have one region, and most of them ignore its name.
   if (options.region.empty() && !endpoint.empty()) options.region = "us-east-1";
   if (options.region.empty()) return wrong("name the bucket's region, as in ?region=eu-west-1");
   if (!is_label(options.region)) return wrong("'" + options.region + "' is no region");
@@ -201,7 +218,7 @@ Result<S3Options> s3_options(const StoreUrl& url, const Variables& variables,
     options.endpoint = std::move(*checked);
     options.path_style = path_style.value_or(!options.is_directory_bucket());
   } else {
-    options.endpoint = amazon_endpoint(options, choice);
+    options.endpoint = amazon_endpoint(options);
     // Amazon's certificate covers no dots before its own name.
     options.path_style = path_style.value_or(options.bucket.find('.') != std::string::npos);
   }

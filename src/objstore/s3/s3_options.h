@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "objstore/aws/endpoints.h"
 #include "objstore/url.h"
 
 namespace weir::objstore::s3 {
@@ -34,13 +35,14 @@ enum class PayloadSigning : unsigned char { automatic, always, never };
 
 struct S3Options {
   std::string bucket;
-  /// Without slashes at both ends; empty = the whole bucket.
+  /// The key prefix, without slashes at its ends; empty for the whole bucket.
   std::string prefix;
   std::string region;
-  /// "https://host[:port]" without the bucket.
+  /// The service's address, "https://host[:port]" without the bucket.
   std::string endpoint;
+  aws::EndpointChoice endpoint_choice;
   bool path_style = false;
-  /// Of a directory bucket: "euw1-az1". Empty for a general purpose bucket.
+  /// The zone of a directory bucket, such as "euw1-az1". Empty for a general purpose bucket.
   std::string zone;
   std::string ca_file;
   std::optional<std::string> proxy;
@@ -50,19 +52,20 @@ struct S3Options {
   std::string sse_kms_key_id;
   bool sse_bucket_key = false;
   std::string storage_class;
-  /// As they are sent: "a=b&c=d".
+  /// The tags of each object as they are sent: "a=b&c=d".
   std::string tags;
 
   bool is_directory_bucket() const { return !zone.empty(); }
   bool over_tls() const { return endpoint.starts_with("https://"); }
-  /// "https://bucket.host", or "https://host/bucket".
+  /// Returns "https://bucket.host", or "https://host/bucket".
   std::string base_url() const;
-  /// "s3://bucket/prefix".
+  /// Returns "s3://bucket/prefix".
   std::string describe() const;
 };
 
-/// `variables`: AWS_REGION, AWS_DEFAULT_REGION, AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL. Errors:
-/// invalid_argument, with what to write. `credential_options` are accepted and left alone.
+/// Reads the URL and these variables: AWS_REGION, AWS_DEFAULT_REGION, AWS_ENDPOINT_URL_S3,
+/// AWS_ENDPOINT_URL, AWS_ENDPOINT, AWS_ALLOW_HTTP. Errors: invalid_argument, with what to write.
+/// `credential_options` are accepted and left alone.
 Result<S3Options> s3_options(const StoreUrl& url, const Variables& variables,
                              const std::vector<std::string_view>& credential_options);
 

@@ -4,6 +4,7 @@
 
 #include "base/narrow.h"
 #include "objstore/aws/sigv4.h"
+#include "objstore/foreign_page.h"
 #include "objstore/object_name.h"
 #include "objstore/s3/answers.h"
 #include "objstore/s3/limits.h"
@@ -28,6 +29,7 @@ std::string etag_of_answer(const http::ClientResponse& answer) {
 S3Store::S3Store(Parts parts, S3Options options)
     : loop_(parts.loop),
       pressure_(parts.pressure),
+      logger_(parts.logger),
       options_(std::move(options)),
       key_prefix_(options_.prefix.empty() ? "" : options_.prefix + "/"),
       session_(options_.is_directory_bucket()
@@ -36,6 +38,32 @@ S3Store::S3Store(Parts parts, S3Options options)
       connection_(parts.client,
                   session_ ? static_cast<aws::CredentialsProvider&>(*session_) : parts.credentials,
                   options_, signer_of(options_)) {}
+
+void S3Store::report(const AnswerHints& hints) {
+  if (hints.throttled) pressure_.throttled(hints.retry_after);
+  if (hints.clock_offset && logger_)
+    logger_->warn("store_clock_differs", {{"store", describe()},
+                                          {"store_ahead_s", *hints.clock_offset / 1s},
+                                          {"advice",
+                                           "requests are dated by the store's clock for now; set "
+                                           "this machine's, with NTP for instance"}});
+}
+
+void S3Store::warn_of_bucket(const AnswerHints& hints) {
+  if (std::exchange(has_written_, true) || !logger_) return;
+  if (hints.versioned)
+    logger_->warn("store_keeps_deleted_objects",
+                  {{"store", describe()},
+                   {"advice",
+                    "objects get versions here, and old versions are billed; suspend versioning, "
+                    "or let a lifecycle rule expire noncurrent versions and delete markers"}});
+  if (options_.is_directory_bucket())
+    logger_->warn("store_in_one_zone", {{"store", describe()},
+                                        {"zone", options_.zone},
+                                        {"advice",
+                                         "the loss of this zone loses what was acknowledged; if "
+                                         "the commit log is here, it loses the whole cluster"}});
+}
 
 std::string S3Store::key_of(std::string_view name) const { return key_prefix_ + std::string(name); }
 
@@ -69,46 +97,58 @@ rt::Task<Result<std::string>> S3Store::write(Write write) {
     co_return fail(ErrorCode::too_large, "object of " + std::to_string(write.body.size()) +
                                              " bytes, allowed are " +
                                              std::to_string(kObjectBytesMax));
-  Trip trip;
-  co_return co_await travel(write_there(std::move(write), trip), trip);
+  AnswerHints hints;
+  Result<std::string> etag = co_await on_client_loop(send_write(std::move(write), hints), hints);
+  if (etag) warn_of_bucket(hints);
+  co_return etag;
 }
 
-rt::Task<Result<std::string>> S3Store::write_there(Write write, Trip& trip) {
+rt::Task<Result<std::string>> S3Store::send_write(Write write, AnswerHints& hints) {
   if (write.call == Call::put && write.body.size() >= kMultipartBytesMin) {
-    MultipartUpload upload(connection_, key_of(write.name), std::move(write.body), trip);
+    MultipartUpload upload(connection_, key_of(write.name), std::move(write.body), hints);
     co_return co_await upload.run();
   }
-  Ask ask{.call = write.call,
-          .method = http::Method::put,
-          .key = key_of(write.name),
-          .body = std::move(write.body),
-          .answer_bytes_max = kAnswerBytesMax,
-          .timeout = kRequestTimeout};
-  ask.timeout += timeout_for(ask.body.size());
-  add_object_fields(ask.headers, options_);
-  if (options_.checksum) ask.headers.emplace_back(kChecksumField, checksum_of(ask.body));
-  if (write.call == Call::put_if_absent) ask.headers.emplace_back("if-none-match", "*");
+  RequestSpec spec{.call = write.call,
+                   .method = http::Method::put,
+                   .key = key_of(write.name),
+                   .body = std::move(write.body),
+                   .answer_bytes_max = kAnswerBytesMax,
+                   .timeout = kRequestTimeout};
+  spec.timeout += timeout_for(spec.body.size());
+  add_object_fields(spec.headers, options_);
+  if (options_.checksum) spec.headers.emplace_back(kChecksumField, checksum_of(spec.body));
+  if (write.call == Call::put_if_absent) spec.headers.emplace_back("if-none-match", "*");
   if (write.call == Call::put_if_match)
-    ask.headers.emplace_back("if-match", "\"" + write.etag + "\"");
-  Result<http::ClientResponse> answer = co_await connection_.send(std::move(ask), trip);
+    spec.headers.emplace_back("if-match", "\"" + write.etag + "\"");
+  Result<http::ClientResponse> answer = co_await connection_.send(std::move(spec), hints);
   if (!answer) co_return std::unexpected(answer.error());
-  co_return etag_of_answer(*answer);
+  std::string etag = etag_of_answer(*answer);
+  // A server may send its status before it knows, and a proxy may say 200 to anything.
+  if (etag.empty() || answer->text().contains("<Error"))
+    co_return fail(
+        ErrorCode::unknown_outcome,
+        "PutObject on " + describe() +
+            ": the answer has no ETag, or holds an error; a proxy on the way must pass ETags on");
+  const std::string* version = answer->header("x-amz-version-id");
+  hints.versioned = version && !version->empty() && *version != "null";
+  co_return etag;
 }
 
 rt::Task<Result<SharedBytes>> S3Store::get(std::string name) {
   WEIR_CO_TRY(check(name));
-  Trip trip;
-  co_return co_await travel(get_there(std::move(name), trip), trip);
+  AnswerHints hints;
+  co_return co_await on_client_loop(send_get(std::move(name), hints), hints);
 }
 
-rt::Task<Result<SharedBytes>> S3Store::get_there(std::string name, Trip& trip) {
-  Ask ask{.call = Call::get,
-          .key = key_of(name),
-          .answer_bytes_max = kObjectBytesMax,
-          .timeout = kWholeObjectTimeout};
-  if (options_.checksum) ask.headers.emplace_back("x-amz-checksum-mode", "ENABLED");
-  Result<http::ClientResponse> answer = co_await connection_.send(std::move(ask), trip);
+rt::Task<Result<SharedBytes>> S3Store::send_get(std::string name, AnswerHints& hints) {
+  RequestSpec spec{.call = Call::get,
+                   .key = key_of(name),
+                   .answer_bytes_max = kObjectBytesMax,
+                   .timeout = kWholeObjectTimeout};
+  if (options_.checksum) spec.headers.emplace_back("x-amz-checksum-mode", "ENABLED");
+  Result<http::ClientResponse> answer = co_await connection_.send(std::move(spec), hints);
   if (!answer) co_return std::unexpected(answer.error());
+  WEIR_CO_TRY(refuse_foreign_page(*answer, name));
   // "…-3" is a checksum of checksums, of an object that went up in parts.
   const std::string* checksum = answer->header(kChecksumField);
   if (checksum && checksum->find('-') == std::string::npos &&
@@ -123,30 +163,31 @@ rt::Task<Result<SharedBytes>> S3Store::get_range(std::string name, std::uint64_t
   if (length > kObjectBytesMax || offset > kObjectBytesMax)
     co_return fail(ErrorCode::invalid_argument, "range past the end of object " + name);
   if (length == 0) {
-    // There is no way to ask for nothing.
+    // HTTP cannot ask for an empty range.
     Result<ObjectInfo> info = co_await head(name);
     if (!info) co_return std::unexpected(info.error());
     if (offset <= info->size) co_return SharedBytes();
     co_return fail(ErrorCode::invalid_argument, "range past the end of object " + name);
   }
-  Trip trip;
-  co_return co_await travel(
-      range_there({.name = std::move(name), .offset = offset, .length = length}, trip), trip);
+  AnswerHints hints;
+  co_return co_await on_client_loop(
+      send_get_range({.name = std::move(name), .offset = offset, .length = length}, hints), hints);
 }
 
-rt::Task<Result<SharedBytes>> S3Store::range_there(Range range, Trip& trip) {
+rt::Task<Result<SharedBytes>> S3Store::send_get_range(Range range, AnswerHints& hints) {
   std::uint64_t end = range.offset + range.length;
-  Ask ask{.call = Call::get_range,
-          .key = key_of(range.name),
-          .headers = {{"range",
-                       "bytes=" + std::to_string(range.offset) + "-" + std::to_string(end - 1)}},
-          // A refusal has to fit, too.
-          .answer_bytes_max = std::max(narrow<std::size_t>(range.length), kAnswerBytesMax),
-          .timeout = kRequestTimeout + timeout_for(range.length)};
-  Result<http::ClientResponse> answer = co_await connection_.send(std::move(ask), trip);
+  RequestSpec spec{.call = Call::get_range,
+                   .key = key_of(range.name),
+                   .headers = {{"range", "bytes=" + std::to_string(range.offset) + "-" +
+                                             std::to_string(end - 1)}},
+                   // A refusal has to fit, too.
+                   .answer_bytes_max = std::max(narrow<std::size_t>(range.length), kAnswerBytesMax),
+                   .timeout = kRequestTimeout + timeout_for(range.length)};
+  Result<http::ClientResponse> answer = co_await connection_.send(std::move(spec), hints);
   if (!answer) co_return std::unexpected(answer.error());
+  WEIR_CO_TRY(refuse_foreign_page(*answer, range.name));
   SharedBytes body = std::move(answer->body);
-  // Who does not know ranges sends it all.
+  // A server that does not support ranges sends the whole object.
   std::uint64_t skip = answer->status == 206 ? 0 : range.offset;
   if (body.size() < skip + range.length)
     co_return fail(ErrorCode::invalid_argument, "range past the end of object " + range.name);
@@ -155,19 +196,28 @@ rt::Task<Result<SharedBytes>> S3Store::range_there(Range range, Trip& trip) {
 
 rt::Task<Result<ObjectInfo>> S3Store::head(std::string name) {
   WEIR_CO_TRY(check(name));
-  Trip trip;
-  co_return co_await travel(head_there(std::move(name), trip), trip);
+  AnswerHints hints;
+  Result<ObjectInfo> info = co_await on_client_loop(send_head(name, hints), hints);
+  if (hints.status != 400 && hints.status != 403 && hints.status != 404) co_return info;
+  // The answer to a HEAD has no body to say who refuses, or why. That to a GET has.
+  Result<SharedBytes> first =
+      co_await on_client_loop(send_get_range({.name = name, .length = 1}, hints), hints);
+  if (!first && !first.error().is(ErrorCode::invalid_argument))
+    co_return std::unexpected(std::move(first).error());
+  // The object is there by now.
+  co_return co_await on_client_loop(send_head(std::move(name), hints), hints);
 }
 
-rt::Task<Result<ObjectInfo>> S3Store::head_there(std::string name, Trip& trip) {
+rt::Task<Result<ObjectInfo>> S3Store::send_head(std::string name, AnswerHints& hints) {
   Result<http::ClientResponse> answer =
       co_await connection_.send({.call = Call::head,
                                  .method = http::Method::head,
                                  .key = key_of(name),
                                  .answer_bytes_max = kAnswerBytesMax,
                                  .timeout = kRequestTimeout},
-                                trip);
+                                hints);
   if (!answer) co_return std::unexpected(answer.error());
+  WEIR_CO_TRY(refuse_foreign_page(*answer, name));
   std::optional<std::uint64_t> size;
   if (const std::string* text = answer->header("content-length")) size = parse_size(*text);
   if (!size) co_return fail(ErrorCode::unavailable, "HeadObject of " + name + " tells no length");

@@ -35,6 +35,14 @@ class CountingPressure final : public PressureSignal {
   std::optional<Duration> last;
 };
 
+class EventLogger final : public Logger {
+ public:
+  void write(LogLevel, std::string_view event, std::initializer_list<LogField>) override {
+    events.emplace_back(event);
+  }
+  std::vector<std::string> events;
+};
+
 class S3StoreTest : public testing::Test {
  protected:
   void open(const std::string& text) {
@@ -43,7 +51,8 @@ class S3StoreTest : public testing::Test {
     auto options = s3_options(*url, {}, {});
     ASSERT_TRUE(options) << describe(options.error());
     store_ = std::make_unique<S3Store>(
-        S3Store::Parts{runner_.loop(), client_, credentials_, pressure_}, std::move(*options));
+        S3Store::Parts{runner_.loop(), client_, credentials_, pressure_, &logger_},
+        std::move(*options));
   }
   void SetUp() override { open("s3://bucket/pre/fix?region=eu-west-1"); }
   template <class T>
@@ -61,12 +70,13 @@ class S3StoreTest : public testing::Test {
   FakeClient client_{runner_.loop()};
   CountingCredentials credentials_;
   CountingPressure pressure_;
+  EventLogger logger_;
   std::unique_ptr<S3Store> store_;
 };
 
 const std::string kBase = "https://bucket.s3.eu-west-1.amazonaws.com/";
 
-TEST_F(S3StoreTest, APutCarriesChecksumAndSignature) {
+TEST_F(S3StoreTest, a_put_carries_checksum_and_signature) {
   client_.answer(200, "", {{"etag", "\"abc\""}});
   EXPECT_EQ(run(store_->put("data/a b", chain_of("hello"))), "abc");
   EXPECT_EQ(client_.requests[0].method, Method::put);
@@ -79,7 +89,7 @@ TEST_F(S3StoreTest, APutCarriesChecksumAndSignature) {
             std::string::npos);
 }
 
-TEST_F(S3StoreTest, OverPlainHttpTheBodyItselfIsSigned) {
+TEST_F(S3StoreTest, over_plain_http_the_body_itself_is_signed) {
   open("s3://bucket/p?endpoint=http://h:1");
   client_.answer(200, "", {{"etag", "\"e\""}});
   run(store_->put("a", chain_of("hello")));
@@ -88,7 +98,7 @@ TEST_F(S3StoreTest, OverPlainHttpTheBodyItselfIsSigned) {
             "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824");
 }
 
-TEST_F(S3StoreTest, ToThisMachineTheChecksumIsEnough) {
+TEST_F(S3StoreTest, to_this_machine_the_checksum_is_enough) {
   for (std::string host : {"127.0.0.1:9000", "localhost", "localhost:1", "[::1]:9000"}) {
     open("s3://bucket/p?endpoint=http://" + host);
     client_.answer(200, "", {{"etag", "\"e\""}});
@@ -108,7 +118,24 @@ TEST_F(S3StoreTest, ToThisMachineTheChecksumIsEnough) {
   }
 }
 
-TEST_F(S3StoreTest, ConditionsAreThoseOfTheProtocol) {
+TEST_F(S3StoreTest, a_page_with_status_200_is_not_taken_for_the_object) {
+  for (const http::HeaderFields& fields :
+       {http::HeaderFields{{"content-length", "11"}},
+        http::HeaderFields{{"content-length", "11"},
+                           {"etag", "\"e\""},
+                           {"content-type", "text/html; charset=utf-8"}}}) {
+    client_.handler = [fields](const http::ClientRequest&) {
+      return http::FakeClient::response(200, "maintenance", fields);
+    };
+    EXPECT_EQ(code(store_->get("a")), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_->get_range("a", 0, 4)), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_->get_range("a", 50, 40)), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_->head("a")), ErrorCode::unavailable);
+    EXPECT_EQ(code(store_->list("", "")), ErrorCode::unavailable);
+  }
+}
+
+TEST_F(S3StoreTest, conditions_are_those_of_the_protocol) {
   client_.answer(200, "", {{"etag", "\"one\""}});
   client_.answer(200, "", {{"etag", "\"two\""}});
   EXPECT_EQ(run(store_->put_if_absent("a", chain_of("x"))), "one");
@@ -117,11 +144,11 @@ TEST_F(S3StoreTest, ConditionsAreThoseOfTheProtocol) {
   EXPECT_EQ(client_.sent_header(1, "if-match"), "\"one\"");
 }
 
-TEST_F(S3StoreTest, NewObjectsGetWhatTheUrlSays) {
+TEST_F(S3StoreTest, new_objects_get_what_the_url_says) {
   open(
       "s3://bucket?region=r&storage_class=STANDARD_IA&sse=aws:kms&sse_kms_key_id=k&"
       "sse_bucket_key=true&tags=a%3Db&checksum=none");
-  client_.answer(200);
+  client_.answer(200, "", {{"etag", "\"e\""}});
   run(store_->put("a", chain_of("x")));
   EXPECT_EQ(client_.sent_header(0, "x-amz-storage-class"), "STANDARD_IA");
   EXPECT_EQ(client_.sent_header(0, "x-amz-server-side-encryption"), "aws:kms");
@@ -131,7 +158,7 @@ TEST_F(S3StoreTest, NewObjectsGetWhatTheUrlSays) {
   EXPECT_EQ(client_.sent_header(0, "x-amz-checksum-crc32c"), "none");
 }
 
-TEST_F(S3StoreTest, RepeatsNothing) {
+TEST_F(S3StoreTest, repeats_nothing) {
   for (ErrorCode lost :
        {ErrorCode::unknown_outcome, ErrorCode::timed_out, ErrorCode::unavailable}) {
     client_.answer_error(lost);
@@ -144,7 +171,7 @@ TEST_F(S3StoreTest, RepeatsNothing) {
   EXPECT_EQ(pressure_.last, Duration(2s));
 }
 
-TEST_F(S3StoreTest, RefusedCredentialsAreReported) {
+TEST_F(S3StoreTest, refused_credentials_are_reported) {
   client_.answer(400, "<Error><Code>ExpiredToken</Code></Error>");
   EXPECT_EQ(code(store_->get("a")), ErrorCode::configuration);
   EXPECT_EQ(credentials_.refusals, 1);
@@ -156,7 +183,7 @@ TEST_F(S3StoreTest, RefusedCredentialsAreReported) {
   EXPECT_EQ(client_.requests.size(), 2u);
 }
 
-TEST_F(S3StoreTest, AGetVerifiesTheChecksumOfTheWholeObject) {
+TEST_F(S3StoreTest, a_get_verifies_the_checksum_of_the_whole_object) {
   client_.answer(200, "hello", {{"x-amz-checksum-crc32c", "mnG7TA=="}});
   EXPECT_TRUE(run(store_->get("a")));
   EXPECT_EQ(client_.sent_header(0, "x-amz-checksum-mode"), "ENABLED");
@@ -166,7 +193,7 @@ TEST_F(S3StoreTest, AGetVerifiesTheChecksumOfTheWholeObject) {
   EXPECT_TRUE(run(store_->get("a")));
 }
 
-TEST_F(S3StoreTest, ARangeIsExactWhateverTheServerSends) {
+TEST_F(S3StoreTest, a_range_is_exact_whatever_the_server_sends) {
   client_.answer(206, "345");
   auto range = run(store_->get_range("a", 3, 3));
   ASSERT_TRUE(range);
@@ -174,16 +201,16 @@ TEST_F(S3StoreTest, ARangeIsExactWhateverTheServerSends) {
   EXPECT_EQ(client_.sent_header(0, "range"), "bytes=3-5");
   client_.answer(206, "34");
   EXPECT_EQ(code(store_->get_range("a", 3, 3)), ErrorCode::invalid_argument);
-  client_.answer(200, "0123456789");
+  client_.answer(200, "0123456789", {{"etag", "e"}});
   EXPECT_EQ(as_text(run(store_->get_range("a", 3, 3))->view()), "345");
   client_.answer(416, "<Error><Code>InvalidRange</Code></Error>");
   EXPECT_EQ(code(store_->get_range("a", 3, 3)), ErrorCode::invalid_argument);
-  client_.answer(200, "", {{"content-length", "10"}});
+  client_.answer(200, "", {{"content-length", "10"}, {"etag", "e"}});
   EXPECT_TRUE(run(store_->get_range("a", 10, 0)));
   EXPECT_EQ(client_.requests.back().method, Method::head);
 }
 
-TEST_F(S3StoreTest, ListsPageByPageAndLeavesOutWhatIsNotOurs) {
+TEST_F(S3StoreTest, lists_page_by_page_and_leaves_out_what_is_not_ours) {
   client_.answer(200,
                  "<ListBucketResult><IsTruncated>true</IsTruncated>"
                  "<NextContinuationToken>to/ken+=</NextContinuationToken>"
@@ -210,7 +237,7 @@ TEST_F(S3StoreTest, ListsPageByPageAndLeavesOutWhatIsNotOurs) {
   EXPECT_TRUE(client_.requests[1].url.ends_with("&continuation-token=to%2Fken%2B%3D"));
 }
 
-TEST_F(S3StoreTest, AListingThatMakesNoSenseIsTriedAgain) {
+TEST_F(S3StoreTest, a_listing_that_makes_no_sense_is_tried_again) {
   for (const char* text :
        {"<html/>", "nonsense",
         "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>",
@@ -220,7 +247,7 @@ TEST_F(S3StoreTest, AListingThatMakesNoSenseIsTriedAgain) {
   }
 }
 
-TEST_F(S3StoreTest, ADeletionNamesWhatFailedInsideASuccess) {
+TEST_F(S3StoreTest, a_deletion_names_what_failed_inside_a_success) {
   client_.answer(200,
                  "<DeleteResult><Error><Key>pre/fix/a</Key><Code>AccessDenied</Code></Error>"
                  "<Error><Key>pre/fix/b</Key><Code>SlowDown</Code></Error>"
@@ -238,7 +265,7 @@ TEST_F(S3StoreTest, ADeletionNamesWhatFailedInsideASuccess) {
   EXPECT_NE(client_.sent_header(0, "x-amz-checksum-crc32c"), "none");
 }
 
-TEST_F(S3StoreTest, CutsLongDeletionsIntoCalls) {
+TEST_F(S3StoreTest, cuts_long_deletions_into_calls) {
   client_.handler = [](const http::ClientRequest&) -> Result<http::ClientResponse> {
     return FakeClient::response(200, "<DeleteResult/>");
   };
@@ -249,7 +276,7 @@ TEST_F(S3StoreTest, CutsLongDeletionsIntoCalls) {
   EXPECT_EQ(client_.requests.size(), 3u);
 }
 
-TEST_F(S3StoreTest, NamesThatAreTooLongWithThePrefixAreRefused) {
+TEST_F(S3StoreTest, names_that_are_too_long_with_the_prefix_are_refused) {
   // A name may be as long as the key that S3 allows; the prefix takes its share.
   std::string name = std::string(240, 'n') + "/" + std::string(240, 'n') + "/" +
                      std::string(240, 'n') + "/" + std::string(240, 'n') + "/" +
@@ -259,7 +286,7 @@ TEST_F(S3StoreTest, NamesThatAreTooLongWithThePrefixAreRefused) {
   EXPECT_TRUE(client_.requests.empty());
 }
 
-TEST_F(S3StoreTest, ReachRepeatsWhatMayPassAndGivesUpInTime) {
+TEST_F(S3StoreTest, reach_repeats_what_may_pass_and_gives_up_in_time) {
   client_.answer_error(ErrorCode::unavailable);
   client_.answer(200, "<ListBucketResult/>");
   EXPECT_TRUE(run(store_->reach(runner_.loop().now() + 8s)));
@@ -273,6 +300,65 @@ TEST_F(S3StoreTest, ReachRepeatsWhatMayPassAndGivesUpInTime) {
   client_.answer(404, "<Error><Code>NoSuchBucket</Code></Error>");
   EXPECT_EQ(code(store_->reach(runner_.loop().now() + 8s)), ErrorCode::configuration);
   EXPECT_EQ(client_.requests.size(), 1u);
+}
+
+TEST_F(S3StoreTest, a_success_without_an_etag_or_with_an_error_inside_is_no_success) {
+  const char* error = "<Error><Code>InternalError</Code></Error>";
+  for (const auto& answer : {FakeClient::response(200, error), FakeClient::response(204),
+                             FakeClient::response(200, error, {{"etag", "\"e\""}})}) {
+    client_.handler = [&](const http::ClientRequest&) { return answer; };
+    EXPECT_EQ(code(store_->put("a", chain_of("x"))), ErrorCode::unknown_outcome);
+    EXPECT_EQ(code(store_->put_if_absent("a", chain_of("x"))), ErrorCode::unknown_outcome);
+    EXPECT_EQ(code(store_->put_if_match("a", chain_of("x"), "e")), ErrorCode::unknown_outcome);
+  }
+}
+
+TEST_F(S3StoreTest, a_get_tells_why_a_head_failed) {
+  client_.answer(404);
+  client_.answer(404, "404 page not found");
+  EXPECT_EQ(code(store_->head("a")), ErrorCode::unavailable);
+  client_.answer(404);
+  client_.answer(404, "<Error><Code>NoSuchKey</Code></Error>");
+  EXPECT_EQ(code(store_->head("a")), ErrorCode::not_found);
+  client_.answer(400);
+  client_.answer(400, "<Error><Code>ExpiredToken</Code></Error>");
+  EXPECT_FALSE(run(store_->head("a")));
+  EXPECT_EQ(credentials_.refusals, 1);
+  client_.answer(404);
+  client_.answer(206, "x");
+  client_.answer(200, "", {{"content-length", "10"}, {"etag", "e"}});
+  EXPECT_TRUE(run(store_->head("a"))) << "it was created in between";
+}
+
+TEST_F(S3StoreTest, a_refusal_names_what_the_options_of_the_url_need) {
+  auto refusal = [&](int status) {
+    client_.answer(status);
+    return run(store_->put("a", chain_of("x"))).error().message;
+  };
+  EXPECT_TRUE(refusal(501).contains("checksum=none"));
+  EXPECT_FALSE(refusal(403).contains("Tagging"));
+  open("s3://bucket?region=r&storage_class=COLD&sse=aws:kms&tags=a%3Db&checksum=none");
+  EXPECT_FALSE(refusal(501).contains("checksum"));
+  for (const char* option : {"without storage_class", "without sse", "without tags"})
+    EXPECT_TRUE(refusal(400).contains(option)) << option;
+  for (const char* permission : {"s3:PutObjectTagging", "kms:GenerateDataKey", "kms:Decrypt"})
+    EXPECT_TRUE(refusal(403).contains(permission)) << permission;
+}
+
+TEST_F(S3StoreTest, whoever_writes_to_a_directory_bucket_is_warned_once_of_its_one_zone) {
+  client_.handler = [](const http::ClientRequest&) {
+    return FakeClient::response(200, "", {{"etag", "e"}, {"x-amz-version-id", "null"}});
+  };
+  EXPECT_TRUE(run(store_->put("a", chain_of("x"))));
+  EXPECT_TRUE(logger_.events.empty());
+  open("s3://b--euw1-az1--x-s3?region=eu-west-1");
+  client_.answer(200,
+                 "<CreateSessionResult><Credentials><AccessKeyId>k</AccessKeyId>"
+                 "<SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>"
+                 "<Expiration>2099-01-01T00:00:00Z</Expiration></Credentials>"
+                 "</CreateSessionResult>");
+  for (const char* name : {"a", "b"}) EXPECT_TRUE(run(store_->put(name, chain_of("x"))));
+  EXPECT_EQ(logger_.events, std::vector<std::string>{"store_in_one_zone"});
 }
 
 }  // namespace

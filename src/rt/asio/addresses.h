@@ -1,4 +1,6 @@
-// SocketAddress: one address of one family, and how names become such.
+// SocketAddress: one address of one family, and how names are resolved.
+//
+// Tests: contract_stream_test.cc.
 #pragma once
 
 #include <netinet/in.h>
@@ -29,7 +31,7 @@ struct SocketAddress {
   static SocketAddress any_v6(std::uint16_t port);
 };
 
-/// What needs no look-up: literals, and "localhost", which is 127.0.0.1 and then ::1.
+/// Resolves what needs no look-up: literals, and "localhost", which is 127.0.0.1 and then ::1.
 std::optional<std::vector<SocketAddress>> literal_addresses(const Endpoint& endpoint);
 
 /// Asks the system's resolver; blocks. At most kAddressesMax answers, at least one.

@@ -112,7 +112,7 @@ Result<std::string> ShellCommands::run(const std::string& line, Bounds bounds) {
   if (!child) return std::unexpected(child.error());
   Result<std::string> out =
       read_all(child->output.get(), Clock::now() + bounds.timeout, bounds.output_bytes_max);
-  // Also one that has closed its output and lingers on: nobody wants more of it.
+  // This also kills a child that has closed its output but lingers on.
   if (!out) ::kill(-child->pid, SIGKILL);
   int status = wait_for(child->pid);
   if (!out) return out;

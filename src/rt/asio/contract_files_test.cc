@@ -48,7 +48,7 @@ Task<void> open_modes(Parts& parts) {
   EXPECT_NE(error.message.find(parts.directory + "/none"), std::string::npos);
   co_return;
 }
-TYPED_TEST(FileContract, OpenModes) { this->run(open_modes); }
+TYPED_TEST(FileContract, open_modes) { this->run(open_modes); }
 
 Task<void> reads_and_writes(Parts& parts) {
   auto file = parts.files.open(parts.directory + "/a", OpenMode::create_new);
@@ -72,7 +72,7 @@ Task<void> reads_and_writes(Parts& parts) {
   EXPECT_EQ((*file)->read_at(5, std::as_writable_bytes(std::span(got))).value_or(0), 4u);
   EXPECT_EQ(got.substr(0, 4), std::string("01\0\0", 4));
 }
-TYPED_TEST(FileContract, ReadsAndWrites) { this->run(reads_and_writes); }
+TYPED_TEST(FileContract, reads_and_writes) { this->run(reads_and_writes); }
 
 /// A piece of memory that a transfer without the page cache may use.
 struct alignas(kDirectBlockBytes) AlignedBlocks {
@@ -84,7 +84,7 @@ Task<void> transfers_without_the_cache(Parts& parts) {
   EXPECT_TRUE(file.has_value());
   if (!file) co_return;
   if (auto off = (*file)->set_caching(Caching::off); !off) {
-    // Which some file systems answer; all others must do it.
+    // Some file systems answer `unsupported`; all others must do direct I/O.
     EXPECT_EQ(off.error().code, ErrorCode::unsupported);
     EXPECT_NE(parts.files.kind(parts.directory).value_or(""), "ext4");
     co_return;
@@ -110,7 +110,7 @@ Task<void> transfers_without_the_cache(Parts& parts) {
   EXPECT_EQ((*file)->read_at(kDirectBlockBytes, memory.first(kDirectBlockBytes)).value_or(0),
             kDirectBlockBytes);
 }
-TYPED_TEST(FileContract, TransfersWithoutTheCache) { this->run(transfers_without_the_cache); }
+TYPED_TEST(FileContract, transfers_without_the_cache) { this->run(transfers_without_the_cache); }
 
 Task<void> link_creates_only_if_absent(Parts& parts) {
   FileSystem& files = parts.files;
@@ -126,7 +126,7 @@ Task<void> link_creates_only_if_absent(Parts& parts) {
   EXPECT_EQ(read_file(files, b), "first");
   co_return;
 }
-TYPED_TEST(FileContract, LinkCreatesOnlyIfAbsent) { this->run(link_creates_only_if_absent); }
+TYPED_TEST(FileContract, link_creates_only_if_absent) { this->run(link_creates_only_if_absent); }
 
 Task<void> rename_replaces(Parts& parts) {
   FileSystem& files = parts.files;
@@ -148,7 +148,7 @@ Task<void> rename_replaces(Parts& parts) {
   EXPECT_EQ((*old)->size().value_or(0), 3u);
   EXPECT_EQ(code_of(files.rename(a, b)), ErrorCode::not_found);
 }
-TYPED_TEST(FileContract, RenameReplaces) { this->run(rename_replaces); }
+TYPED_TEST(FileContract, rename_replaces) { this->run(rename_replaces); }
 
 Task<void> directories(Parts& parts) {
   FileSystem& files = parts.files;
@@ -184,7 +184,7 @@ Task<void> directories(Parts& parts) {
   EXPECT_EQ(code_of(files.remove(deep)), ErrorCode::not_found);
   EXPECT_FALSE(files.kind(parts.directory).value_or("").empty());
 }
-TYPED_TEST(FileContract, Directories) { this->run(directories); }
+TYPED_TEST(FileContract, directories) { this->run(directories); }
 
 Task<void> locks_exclude_each_other(Parts& parts) {
   std::string path = parts.directory + "/lock";
@@ -205,7 +205,7 @@ Task<void> locks_exclude_each_other(Parts& parts) {
   EXPECT_TRUE(c && (*c)->lock_shared().has_value());
   EXPECT_FALSE((*a)->try_lock_exclusive().value_or(true));
 }
-TYPED_TEST(FileContract, LocksExcludeEachOther) { this->run(locks_exclude_each_other); }
+TYPED_TEST(FileContract, locks_exclude_each_other) { this->run(locks_exclude_each_other); }
 
 Result<void> add_one_under_lock(FileSystem& files, const std::string& path) {
   auto file = files.open(path, OpenMode::read_write);
@@ -238,7 +238,7 @@ Task<void> blocking_locks_wait(Parts& parts) {
   std::memcpy(&count, text.data(), std::min<std::size_t>(text.size(), 8));
   EXPECT_EQ(count, 100u);
 }
-TYPED_TEST(FileContract, BlockingLocksWaitForEachOther) { this->run(blocking_locks_wait); }
+TYPED_TEST(FileContract, blocking_locks_wait_for_each_other) { this->run(blocking_locks_wait); }
 
 }  // namespace
 }  // namespace weir::rt::asio

@@ -33,7 +33,7 @@ Task<void> timers_fire_in_order_of_time(Parts& parts) {
   co_await scope.join();
   EXPECT_EQ(order, (Order{0, 1, 2, 3}));
 }
-TYPED_TEST(LoopContract, TimersFireInOrderOfTime) { this->run(timers_fire_in_order_of_time); }
+TYPED_TEST(LoopContract, timers_fire_in_order_of_time) { this->run(timers_fire_in_order_of_time); }
 
 Task<void> equal_timers_fire_in_order_of_scheduling(Parts& parts) {
   Order order;
@@ -44,7 +44,7 @@ Task<void> equal_timers_fire_in_order_of_scheduling(Parts& parts) {
   EXPECT_EQ(order.size(), 50u);
   EXPECT_TRUE(std::is_sorted(order.begin(), order.end()));
 }
-TYPED_TEST(LoopContract, EqualTimersFireInOrderOfScheduling) {
+TYPED_TEST(LoopContract, equal_timers_fire_in_order_of_scheduling) {
   this->run(equal_timers_fire_in_order_of_scheduling);
 }
 
@@ -60,7 +60,9 @@ Task<void> cancelled_timer_does_not_fire(Parts& parts) {
   co_await sleep_until(parts.loop, at + 2ms);
   EXPECT_FALSE(parts.loop.cancel(fired));
 }
-TYPED_TEST(LoopContract, CancelledTimerDoesNotFire) { this->run(cancelled_timer_does_not_fire); }
+TYPED_TEST(LoopContract, cancelled_timer_does_not_fire) {
+  this->run(cancelled_timer_does_not_fire);
+}
 
 Task<void> many_random_timers(Parts& parts) {
   std::vector<TimerKey> keys;
@@ -80,7 +82,9 @@ Task<void> many_random_timers(Parts& parts) {
   }
   co_return;
 }
-TYPED_TEST(LoopContract, ManyTimersCanBeCancelledInAnyOrder) { this->run(many_random_timers); }
+TYPED_TEST(LoopContract, many_timers_can_be_cancelled_in_any_order) {
+  this->run(many_random_timers);
+}
 
 Task<void> notify_later(Loop& loop, Event& event, Duration d) {
   co_await sleep_for(loop, d);
@@ -99,7 +103,7 @@ Task<void> event_wait_ends_by_notification_or_deadline(Parts& parts) {
   EXPECT_FALSE(co_await event.wait_until(parts.loop.now() - 1ms));
   co_await scope.join();
 }
-TYPED_TEST(LoopContract, EventWaitEndsByNotificationOrDeadline) {
+TYPED_TEST(LoopContract, event_wait_ends_by_notification_or_deadline) {
   this->run(event_wait_ends_by_notification_or_deadline);
 }
 
@@ -117,7 +121,7 @@ Task<void> hops_change_loops(Parts& parts) {
     EXPECT_TRUE(parts.loop.is_current());
   }
 }
-TYPED_TEST(LoopContract, HopsChangeLoops) { this->run(hops_change_loops); }
+TYPED_TEST(LoopContract, hops_change_loops) { this->run(hops_change_loops); }
 
 Task<void> count_there(Loop& home, Loop& there, int& count) {
   for (int i = 0; i < 100; ++i) {
@@ -135,7 +139,7 @@ Task<void> many_hop_at_once(Parts& parts) {
   co_await scope.join();
   EXPECT_EQ(count, 2000);
 }
-TYPED_TEST(LoopContract, ManyCoroutinesHopAtOnce) { this->run(many_hop_at_once); }
+TYPED_TEST(LoopContract, many_coroutines_hop_at_once) { this->run(many_hop_at_once); }
 
 Task<void> log_after_yield(Loop& loop, Order& order, int mark) {
   co_await yield(loop);
@@ -150,7 +154,7 @@ Task<void> posts_run_in_order(Parts& parts) {
   EXPECT_EQ(order, (Order{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}));
   co_await scope.join();
 }
-TYPED_TEST(LoopContract, PostsRunInOrder) { this->run(posts_run_in_order); }
+TYPED_TEST(LoopContract, posts_run_in_order) { this->run(posts_run_in_order); }
 
 Task<void> blocking_work_returns_its_result(Parts& parts) {
   int sum = 0;
@@ -163,7 +167,7 @@ Task<void> blocking_work_returns_its_result(Parts& parts) {
   }
   EXPECT_EQ(sum, 1225);
 }
-TYPED_TEST(LoopContract, BlockingWorkReturnsItsResult) {
+TYPED_TEST(LoopContract, blocking_work_returns_its_result) {
   this->run(blocking_work_returns_its_result);
 }
 
@@ -175,14 +179,16 @@ Task<void> random_numbers_differ(Parts& parts) {
   for (int i = 0; i < 1000; ++i) EXPECT_LT(parts.random.below(7), 7u);
   co_return;
 }
-TYPED_TEST(LoopContract, RandomNumbersDiffer) { this->run(random_numbers_differ); }
+TYPED_TEST(LoopContract, random_numbers_differ) { this->run(random_numbers_differ); }
 
 Task<void> wall_clock_is_of_this_century(Parts& parts) {
   EXPECT_GT(parts.loop.wall_now().value, 1'700'000'000'000);
   EXPECT_LT(parts.loop.wall_now().value, 4'000'000'000'000);
   co_return;
 }
-TYPED_TEST(LoopContract, WallClockIsOfThisCentury) { this->run(wall_clock_is_of_this_century); }
+TYPED_TEST(LoopContract, wall_clock_is_of_this_century) {
+  this->run(wall_clock_is_of_this_century);
+}
 
 Task<void> reserve_and_log(PoolGate& gate, std::size_t bytes, MonoTime deadline, Order& order,
                            int mark) {
@@ -212,7 +218,7 @@ Task<void> pool_gate_is_fair(Parts& parts) {
   pool.release(20);
   EXPECT_EQ(pool.used(), 0u);
 }
-TYPED_TEST(LoopContract, PoolGateServesInOrderOfAsking) { this->run(pool_gate_is_fair); }
+TYPED_TEST(LoopContract, pool_gate_serves_in_order_of_asking) { this->run(pool_gate_is_fair); }
 
 Task<void> pool_gate_gives_up(Parts& parts) {
   MemoryPool pool("test", 100);
@@ -233,7 +239,7 @@ Task<void> pool_gate_gives_up(Parts& parts) {
   EXPECT_EQ(pool.used(), 100u);
   pool.release(100);
 }
-TYPED_TEST(LoopContract, PoolGateGivesUpAtDeadlineAndStop) { this->run(pool_gate_gives_up); }
+TYPED_TEST(LoopContract, pool_gate_gives_up_at_deadline_and_stop) { this->run(pool_gate_gives_up); }
 
 Task<void> reserve_and_release(PoolGate& gate, MemoryPool& pool, Parts& parts) {
   for (int i = 0; i < 50; ++i) {
@@ -253,7 +259,7 @@ Task<void> pool_gate_under_load(Parts& parts) {
   co_await scope.join();
   EXPECT_EQ(pool.used(), 0u);
 }
-TYPED_TEST(LoopContract, PoolGateLosesNoWakeUp) { this->run(pool_gate_under_load); }
+TYPED_TEST(LoopContract, pool_gate_loses_no_wake_up) { this->run(pool_gate_under_load); }
 
 }  // namespace
 }  // namespace weir::rt::asio

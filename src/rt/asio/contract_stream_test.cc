@@ -80,7 +80,7 @@ Task<void> echo(Parts& parts) {
   pair.client->close();
   co_await scope.join();
 }
-TYPED_TEST(StreamContract, Echo) { this->run(echo); }
+TYPED_TEST(StreamContract, echo) { this->run(echo); }
 
 Task<void> end_follows_the_data(Parts& parts) {
   Pair pair = co_await make_pair(parts);
@@ -91,7 +91,7 @@ Task<void> end_follows_the_data(Parts& parts) {
   // The end stays the end.
   EXPECT_EQ((co_await read_all(*pair.server, 1000)).value_or("error"), "");
 }
-TYPED_TEST(StreamContract, EndFollowsTheData) { this->run(end_follows_the_data); }
+TYPED_TEST(StreamContract, end_follows_the_data) { this->run(end_follows_the_data); }
 
 Task<void> expect_read_is_closed(Stream& stream, bool& done) {
   std::vector<std::byte> buffer(10);
@@ -114,7 +114,7 @@ Task<void> close_ends_a_pending_read(Parts& parts) {
   auto later = co_await write_text(*pair.client, "x");
   EXPECT_TRUE(!later && later.error().is(ErrorCode::closed));
 }
-TYPED_TEST(StreamContract, CloseEndsAPendingRead) { this->run(close_ends_a_pending_read); }
+TYPED_TEST(StreamContract, close_ends_a_pending_read) { this->run(close_ends_a_pending_read); }
 
 Task<void> destruction_ends_a_pending_read(Parts& parts) {
   Pair pair = co_await make_pair(parts);
@@ -126,7 +126,7 @@ Task<void> destruction_ends_a_pending_read(Parts& parts) {
   co_await scope.join();
   EXPECT_TRUE(done);
 }
-TYPED_TEST(StreamContract, DestructionEndsAPendingRead) {
+TYPED_TEST(StreamContract, destruction_ends_a_pending_read) {
   this->run(destruction_ends_a_pending_read);
 }
 
@@ -166,7 +166,7 @@ Task<void> back_pressure_stops_a_writer(Parts& parts) {
   pair.client->close();
   co_await scope.join();
 }
-TYPED_TEST(StreamContract, BackPressureStopsAWriterAndCloseEndsIt) {
+TYPED_TEST(StreamContract, back_pressure_stops_a_writer_and_close_ends_it) {
   this->run(back_pressure_stops_a_writer);
 }
 
@@ -179,7 +179,7 @@ Task<void> peer_close_ends_a_writer(Parts& parts) {
   pair.server->close();
   co_await scope.join();
 }
-TYPED_TEST(StreamContract, PeerCloseEndsAWriter) { this->run(peer_close_ends_a_writer); }
+TYPED_TEST(StreamContract, peer_close_ends_a_writer) { this->run(peer_close_ends_a_writer); }
 
 Task<void> write_parts(Stream& stream, std::span<const Bytes> parts) {
   EXPECT_TRUE((co_await stream.write(parts)).has_value());
@@ -211,7 +211,7 @@ Task<void> large_scatter_write(Parts& parts) {
   EXPECT_TRUE(got.value_or("") == text);
   co_await scope.join();
 }
-TYPED_TEST(StreamContract, LargeScatterWriteArrivesWhole) { this->run(large_scatter_write); }
+TYPED_TEST(StreamContract, large_scatter_write_arrives_whole) { this->run(large_scatter_write); }
 
 Task<void> writing_nothing_succeeds(Parts& parts) {
   Pair pair = co_await make_pair(parts);
@@ -219,7 +219,7 @@ Task<void> writing_nothing_succeeds(Parts& parts) {
   Bytes empty[2];
   EXPECT_TRUE((co_await pair.client->write(empty)).has_value());
 }
-TYPED_TEST(StreamContract, WritingNothingSucceeds) { this->run(writing_nothing_succeeds); }
+TYPED_TEST(StreamContract, writing_nothing_succeeds) { this->run(writing_nothing_succeeds); }
 
 Task<void> connection_is_refused(Parts& parts) {
   auto listener = parts.network.listen(parts.loop, {"localhost", 0});
@@ -230,7 +230,7 @@ Task<void> connection_is_refused(Parts& parts) {
   EXPECT_TRUE(!got && got.error().is(ErrorCode::closed));
   if (!got) EXPECT_NE(got.error().message.find(nobody.text()), std::string::npos);
 }
-TYPED_TEST(StreamContract, ConnectionToNobodyIsRefused) { this->run(connection_is_refused); }
+TYPED_TEST(StreamContract, connection_to_nobody_is_refused) { this->run(connection_is_refused); }
 
 Task<void> unknown_host_is_a_configuration_error(Parts& parts) {
   auto got = co_await parts.network.connect(parts.loop, {"no-such-host.invalid", 1}, parts.soon());
@@ -240,7 +240,7 @@ Task<void> unknown_host_is_a_configuration_error(Parts& parts) {
     EXPECT_TRUE(got.error().is(ErrorCode::configuration) ||
                 got.error().is(ErrorCode::unavailable) || got.error().is(ErrorCode::timed_out));
 }
-TYPED_TEST(StreamContract, UnknownHostIsAConfigurationError) {
+TYPED_TEST(StreamContract, unknown_host_is_a_configuration_error) {
   this->run(unknown_host_is_a_configuration_error);
 }
 
@@ -254,7 +254,9 @@ Task<void> port_in_use_is_said(Parts& parts) {
   EXPECT_TRUE(parts.network.listen(parts.loop, (*first)->local()).has_value());
   co_return;
 }
-TYPED_TEST(StreamContract, PortInUseIsSaidUntilItIsClosed) { this->run(port_in_use_is_said); }
+TYPED_TEST(StreamContract, port_in_use_is_said_until_it_is_closed) {
+  this->run(port_in_use_is_said);
+}
 
 Task<void> expect_accept_is_closed(Listener& listener, Loop& loop, bool& done) {
   auto got = co_await listener.accept(loop);
@@ -274,7 +276,7 @@ Task<void> close_ends_a_pending_accept(Parts& parts) {
   co_await scope.join();
   EXPECT_TRUE(done);
 }
-TYPED_TEST(StreamContract, CloseEndsAPendingAccept) { this->run(close_ends_a_pending_accept); }
+TYPED_TEST(StreamContract, close_ends_a_pending_accept) { this->run(close_ends_a_pending_accept); }
 
 Task<void> streams_live_on_the_loop_that_is_asked_for(Parts& parts) {
   auto listener = parts.network.listen(parts.loop, {"", 0});
@@ -296,7 +298,7 @@ Task<void> streams_live_on_the_loop_that_is_asked_for(Parts& parts) {
   co_await resume_on(parts.loop);
   EXPECT_EQ((co_await read_all(**client, 100)).value_or("error"), "welcome");
 }
-TYPED_TEST(StreamContract, StreamsLiveOnTheLoopThatIsAskedFor) {
+TYPED_TEST(StreamContract, streams_live_on_the_loop_that_is_asked_for) {
   this->run(streams_live_on_the_loop_that_is_asked_for);
 }
 
@@ -316,7 +318,7 @@ Task<void> many_connections(Parts& parts) {
   for (int i = 0; i < 50; ++i) scope.spawn(ping_pong(co_await make_pair(parts), parts.loop));
   co_await scope.join();
 }
-TYPED_TEST(StreamContract, ManyConnectionsWorkAtOnce) { this->run(many_connections); }
+TYPED_TEST(StreamContract, many_connections_work_at_once) { this->run(many_connections); }
 
 }  // namespace
 }  // namespace weir::rt::asio

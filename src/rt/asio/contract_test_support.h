@@ -24,7 +24,7 @@ namespace weir::rt::asio {
 /// What a contract test sees.
 struct Parts {
   Loop& loop;
-  /// Another thread.
+  /// The loop of another thread.
   Loop& other;
   Network& network;
   FileSystem& files;

@@ -3,6 +3,8 @@
 // Asio is asked for readiness only, never for the transfer itself: so asio holds no memory of
 // callers, and a coroutine that is destroyed while it waits leaves nothing behind but a
 // notification that nobody hears.
+//
+// Tests: contract_stream_test.cc.
 #pragma once
 
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -31,7 +33,7 @@ class Descriptor {
   Result<void> adopt(int fd);
   bool is_open() const { return descriptor_.is_open(); }
   int fd() { return descriptor_.native_handle(); }
-  /// The Readiness must have been notified or must be notified by the caller.
+  /// Closes the socket. Any armed Readiness must have been notified, or the caller must notify it.
   void close();
 
   enum class For : unsigned char { reading, writing };

@@ -24,12 +24,12 @@ struct FdWatch::State : std::enable_shared_from_this<FdWatch::State> {
     descriptor.async_wait(
         type, [self = shared_from_this(), type, &armed](const boost::system::error_code&) {
           armed = false;
-          self->tell(type == stream_descriptor::wait_read);
+          self->report_ready(type == stream_descriptor::wait_read);
           self->arm();
         });
   }
 
-  void tell(bool reading) {
+  void report_ready(bool reading) {
     // Interest may have ended since the wait began.
     if (!listener || !(reading ? interest.reading : interest.writing)) return;
     listener->on_ready(fd, reading, !reading);

@@ -3,6 +3,8 @@
 // Our own sockets are Descriptors. This is for libraries that open and close sockets themselves and
 // only want to be told when to try (libcurl). The descriptor must stay open for as long as the
 // watch lives; the watch never closes it. Used on the loop's own thread.
+//
+// Tests: http/curl/curl_client_test.cc.
 #pragma once
 
 #include <memory>
@@ -22,7 +24,8 @@ class FdWatch {
     virtual void on_ready(int fd, bool readable, bool writable) = 0;
   };
 
-  /// Error unavailable if the kernel refuses to watch it. The listener outlives the watch.
+  /// Starts watching `fd`; fails with `unavailable` if the kernel refuses. The listener outlives
+  /// the watch.
   static Result<std::unique_ptr<FdWatch>> make(AsioLoop& loop, int fd, Listener& listener);
   ~FdWatch();
   FdWatch(const FdWatch&) = delete;

@@ -52,6 +52,8 @@ const char* kind_name(std::uint64_t magic) {
     case 0x794c7630: return "overlay";
     case 0x2fc12fc1: return "zfs";
     case 0x6969: return "nfs";
+    case 0x5346414f:
+    case 0x6b414653: return "afs";
     case 0x517b: return "smb";
     case 0xff534d42: return "cifs";
     case 0xfe534d42: return "smb2";

@@ -1,4 +1,6 @@
 // PosixFileSystem: the file system of this machine. Stateless and thread-safe; its calls block.
+//
+// Tests: contract_files_test.cc.
 #pragma once
 
 #include "rt/files.h"

@@ -2,6 +2,8 @@
 //
 // Kernel calls take a limited number of parts and may stop anywhere, also in the middle of a part.
 // The cursor cuts the next piece and moves on by what was taken.
+//
+// Tests: real_world_test.cc.
 #pragma once
 
 #include <sys/uio.h>
@@ -21,7 +23,7 @@ class GatherCursor {
   bool done() const { return index_ == parts_.size(); }
   /// Fills `vector` with what comes next; returns how many entries. At least one unless done.
   std::size_t next(std::array<iovec, kVectorPartsMax>& vector) const;
-  /// `bytes` were written.
+  /// Moves the cursor past `bytes` written bytes.
   void advance(std::size_t bytes);
 
  private:

@@ -7,6 +7,8 @@
 //
 // A loop belongs to the thread that made it until `run` is called, then to the thread that runs it.
 // It outlives every thread that posts to it, and every stream, listener and signal set made on it.
+//
+// Tests: contract_loop_test.cc.
 #pragma once
 
 #include <atomic>
@@ -33,7 +35,7 @@ class AsioLoop final : public Loop {
   /// Runs on the calling thread until `stop`. May be called again.
   void run();
   /// Makes `run` return after its present round; what is still posted then stays for the next run.
-  /// From any thread.
+  /// May be called from any thread.
   void stop();
 
   MonoTime now() const override;
@@ -43,7 +45,7 @@ class AsioLoop final : public Loop {
   TimerKey schedule(MonoTime at, std::coroutine_handle<> handle) override;
   bool cancel(TimerKey key) override;
 
-  /// For the other files of this directory.
+  /// The implementation is exposed to the other files of this directory.
   struct Impl;
   Impl& impl() { return *impl_; }
 

@@ -42,7 +42,7 @@ struct AsioLoop::Impl {
   std::atomic<pthread_t> owner_;
   std::atomic<bool> stopping_{false};
 
-  // The loop's own thread only.
+  // Only the loop's own thread touches this list.
   std::vector<std::coroutine_handle<>> ready_;
   std::vector<std::coroutine_handle<>> running_;
 
@@ -54,11 +54,11 @@ struct AsioLoop::Impl {
 
   /// A timerfd, since asio's own timers stand still while the machine is suspended.
   boost::asio::posix::stream_descriptor timer_;
-  /// When it will fire; far in the future if it is not armed.
+  /// When the timer will fire; far in the future if it is not armed.
   MonoTime armed_at_ = MonoTime::max();
 };
 
-/// CLOCK_BOOTTIME.
+/// Reads CLOCK_BOOTTIME.
 MonoTime boot_time_now();
 
 }  // namespace weir::rt::asio

@@ -1,4 +1,6 @@
 // LoopThread: an AsioLoop with a thread of its own, for lanes and for the state.
+//
+// Tests: contract_loop_test.cc.
 #pragma once
 
 #include <string>

@@ -3,6 +3,8 @@
 // Operations try the system call first and wait for readiness only when it would block, so a busy
 // connection costs one call per operation. Names are resolved on workers, because the system's
 // resolver blocks. Connections have no Nagle delay and keep-alive probes.
+//
+// Tests: contract_stream_test.cc.
 #pragma once
 
 #include "rt/stream.h"

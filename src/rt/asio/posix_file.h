@@ -1,4 +1,6 @@
 // PosixFile: one open descriptor.
+//
+// Tests: contract_files_test.cc.
 #pragma once
 
 #include <string>
@@ -31,7 +33,7 @@ class PosixFile final : public File {
  private:
   std::unexpected<Error> failed(int error, const char* what) const;
   Result<void> flock(int operation, const char* what);
-  /// After EINTR did not explain it.
+  /// Makes the error for a read or write that failed with something other than EINTR.
   std::unexpected<Error> transfer_failed(int error, const char* what) const;
 
   int descriptor_;

@@ -1,4 +1,6 @@
 // SystemRandom: the kernel's random numbers, fetched a block at a time. Thread-safe.
+//
+// Tests: contract_loop_test.cc.
 #pragma once
 
 #include <array>

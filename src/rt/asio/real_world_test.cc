@@ -20,7 +20,7 @@ Task<int> value_after_yield(AsioLoop& loop, int value) {
   co_return value;
 }
 
-TEST(AsioLoop, StopBeforeRunIsNotLost) {
+TEST(AsioLoop, stop_before_run_is_not_lost) {
   AsioLoop loop;
   loop.stop();
   loop.run();
@@ -42,7 +42,7 @@ Task<int> visit_from_many(AsioLoop& home, AsioLoop& there, int& count) {
   co_return 0;
 }
 
-TEST(AsioLoop, PostsOfManyThreadsAllArrive) {
+TEST(AsioLoop, posts_of_many_threads_all_arrive) {
   LoopThread target("target");
   int count = 0;
   std::vector<std::thread> threads;
@@ -65,7 +65,7 @@ Task<int> wait_for_two_signals(SystemSignals& signals) {
   co_return co_await signals.wait();
 }
 
-TEST(SystemSignals, WaitAnswersTheSignalAndZeroAfterStop) {
+TEST(SystemSignals, wait_answers_the_signal_and_zero_after_stop) {
   AsioLoop loop;
   SystemSignals signals(loop);
   EXPECT_EQ(block_on(loop, wait_for_two_signals(signals)), 0);
@@ -93,7 +93,7 @@ Task<int> connect_by_both_families(AsioLoop& loop, AsioNetwork& network) {
   co_return accepted;
 }
 
-TEST(AsioNetwork, LocalhostIsBothFamiliesOnOnePort) {
+TEST(AsioNetwork, localhost_is_both_families_on_one_port) {
   ThreadWorkers workers("workers", 1);
   AsioNetwork network(workers);
   AsioLoop loop;
@@ -117,14 +117,14 @@ Task<int> accept_without_descriptors(AsioLoop& loop, AsioNetwork& network) {
   co_return 0;
 }
 
-TEST(AsioNetwork, AcceptWithoutDescriptorsIsUnavailableAndCanBeRepeated) {
+TEST(AsioNetwork, accept_without_descriptors_is_unavailable_and_can_be_repeated) {
   ThreadWorkers workers("workers", 1);
   AsioNetwork network(workers);
   AsioLoop loop;
   block_on(loop, accept_without_descriptors(loop, network));
 }
 
-TEST(GatherCursor, SkipsEmptyPartsAndStopsAnywhere) {
+TEST(GatherCursor, skips_empty_parts_and_stops_anywhere) {
   std::string text = "abcdefghij";
   Bytes all = as_bytes(text);
   std::vector<Bytes> parts = {{}, all.first(3), {}, all.subspan(3, 4), all.subspan(7), {}};

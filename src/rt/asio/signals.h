@@ -1,6 +1,8 @@
 // SystemSignals: SIGTERM and SIGINT as something that a coroutine waits for.
 //
 // While one exists, these signals no longer end the process. At most one per process.
+//
+// Tests: real_world_test.cc.
 #pragma once
 
 #include <memory>
@@ -17,8 +19,8 @@ class SystemSignals {
   SystemSignals(const SystemSignals&) = delete;
   SystemSignals& operator=(const SystemSignals&) = delete;
 
-  /// The number of the next signal; 0 after `stop`. Waits without a deadline: it is what a process
-  /// does until somebody ends it.
+  /// Returns the number of the next signal; 0 after `stop`. Waits without a deadline: it is what a
+  /// process does until somebody ends it.
   Task<int> wait();
   void stop();
 

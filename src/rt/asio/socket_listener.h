@@ -1,4 +1,6 @@
 // SocketListener: one or two listening sockets (one per address family) behind one Listener.
+//
+// Tests: contract_stream_test.cc.
 #pragma once
 
 #include <memory>

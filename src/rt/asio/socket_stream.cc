@@ -67,7 +67,7 @@ Task<Result<void>> write_to(std::shared_ptr<Socket> socket, std::span<const Byte
 
 SocketStream::SocketStream(std::shared_ptr<Socket> socket) : socket_(std::move(socket)) {
   int on = 1;
-  // Best effort: a connection works without them.
+  // Best effort: a connection works without these options.
   ::setsockopt(socket_->descriptor.fd(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   ::setsockopt(socket_->descriptor.fd(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
 }

@@ -2,6 +2,8 @@
 //
 // The socket is shared between the Stream and the operations in flight, so a stream may be closed
 // or even destroyed while it is being read: the operation ends with `closed`.
+//
+// Tests: contract_stream_test.cc.
 #pragma once
 
 #include <memory>

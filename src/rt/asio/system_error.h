@@ -11,11 +11,11 @@ namespace weir::rt::asio {
 /// The system's sentence for `error`.
 std::string system_message(int error);
 
-/// For a file call: "what path: sentence".
+/// Makes the error of a file call, with the message "what path: reason".
 Error file_error(int error, std::string_view what, std::string_view path);
 
-/// For a call on a connection: "what: sentence". A connection that the other side ended is
-/// `closed`, everything else `unavailable`.
+/// Makes the error of a call on a connection, with the message "what: reason". A connection that
+/// the other side ended is `closed`, everything else `unavailable`.
 Error stream_error(int error, std::string_view what);
 
 }  // namespace weir::rt::asio

@@ -5,7 +5,7 @@
 
 namespace weir::rt::asio {
 
-/// Linux keeps 15 characters.
+/// Names the calling thread; Linux keeps 15 characters.
 void name_this_thread(const std::string& name);
 
 }  // namespace weir::rt::asio

@@ -2,6 +2,8 @@
 //
 // Nearly every wait has a deadline that does not come, so scheduling and cancelling are what
 // matters: both are O(log n) and allocate nothing once the vectors have grown.
+//
+// Tests: contract_loop_test.cc.
 #pragma once
 
 #include <coroutine>
@@ -16,12 +18,12 @@ namespace weir::rt::asio {
 class TimerHeap {
  public:
   TimerKey add(MonoTime at, std::coroutine_handle<> handle);
-  /// False if the key names no waiting timer (any more).
+  /// Cancels a timer. Returns false if the key does not name a waiting one.
   bool cancel(TimerKey key);
 
   bool empty() const { return heap_.empty(); }
   std::size_t size() const { return heap_.size(); }
-  /// Of the earliest timer; the heap is not empty.
+  /// When the earliest timer is due. The heap must not be empty.
   MonoTime first_at() const { return heap_.front().at; }
   /// Removes the earliest timer and returns what it resumes.
   std::coroutine_handle<> pop();

@@ -2,6 +2,8 @@
 //
 // The list of waiting jobs has no limit of its own: each job stands for a suspended coroutine, and
 // what starts those (flushes, fetches, connects) is limited where it starts.
+//
+// Tests: contract_loop_test.cc.
 #pragma once
 
 #include <condition_variable>
@@ -19,7 +21,7 @@ namespace weir::rt::asio {
 
 class ThreadWorkers final : public Workers {
  public:
-  /// At least one thread. `name` shows in debuggers.
+  /// Starts `threads` threads, at least one. `name` shows in debuggers.
   ThreadWorkers(std::string name, std::size_t threads);
   /// Runs what was submitted, then joins the threads.
   ~ThreadWorkers() override;

@@ -4,6 +4,8 @@
 // receiver together have a limit, so a reader that stops reading stops its writer. An end and a
 // reset travel like bytes; what had arrived before a reset can still be read. While a link is cut,
 // pieces wait and arrive after it is healed.
+//
+// Tests: network_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +35,7 @@ struct Pipe {
   std::deque<Chunk> under_way;
   std::size_t bytes_under_way = 0;
   std::vector<std::byte> arrived;
-  /// Of `arrived`, already read.
+  /// How many bytes of `arrived` have been read.
   std::size_t taken = 0;
   bool ended = false;
   bool reset = false;
@@ -58,7 +60,7 @@ struct Connection : std::enable_shared_from_this<Connection> {
 
   /// Puts a piece on its way from end `from`.
   void send(Side from, Chunk::Kind kind, std::vector<std::byte> bytes);
-  /// Takes in at the other end what has arrived by now.
+  /// Hands the other end what has arrived by now.
   void deliver(Side from);
   /// This end is done with both directions.
   void close(Side side, bool abruptly);

@@ -154,7 +154,8 @@ Result<void> SimDisk::make_directories(const std::string& path) {
 Result<void> SimDisk::sync_directory(const std::string& path) {
   if (!is_directory(path))
     return names_.contains(path) ? refused(path, "not a directory") : absent(path);
-  // From the newest to the oldest, with all earlier changes of the same names: they are one story.
+  // From the newest to the oldest, with all earlier changes of the same names: they depend on each
+  // other.
   std::set<std::string> involved;
   std::vector<bool> chosen(journal_.size());
   for (std::size_t i = journal_.size(); i-- > 0;) {

@@ -28,7 +28,7 @@ class SimDisk {
 
   void lose_power();
 
-  /// Writes beyond it fail with out_of_space.
+  /// Sets the disk's size; writes beyond it fail with out_of_space.
   void set_capacity(std::uint64_t bytes_max) { bytes_max_ = bytes_max; }
   std::uint64_t used() const;
   std::uint64_t free_bytes() const;
@@ -41,7 +41,7 @@ class SimDisk {
   enum class Direct : unsigned char { works, refuses_transfers, never };
   void set_direct(Direct direct) { direct_ = direct; }
   Direct direct() const { return direct_; }
-  /// What FileSystem::kind answers.
+  /// Sets what FileSystem::kind answers.
   void set_kind(std::string kind) { kind_ = std::move(kind); }
   const std::string& kind() const { return kind_; }
 
@@ -49,10 +49,10 @@ class SimDisk {
   /// Whether the present call is to fail.
   bool draw_failure();
 
-  // Names. Paths are normalised: absolute, no trailing or double slash.
+  // Normalises a path: absolute, with no trailing or double slash.
   static std::string normalised(const std::string& path);
   bool is_directory(const std::string& path) const;
-  /// Null if there is no file of that name.
+  /// Returns the file of that name, or null.
   std::shared_ptr<SimInode> find(const std::string& path) const;
   Result<std::shared_ptr<SimInode>> create(const std::string& path);
   Result<void> link(const std::string& from, const std::string& to);

@@ -20,7 +20,7 @@ Result<void> put(File& file, std::uint64_t offset, std::string_view text) {
   return file.write_at(offset, std::span(&part, 1));
 }
 
-/// Empty if absent.
+/// Returns the file's content, or "" if it is absent.
 std::string content(FileSystem& files, const std::string& path) {
   auto file = files.open(path, OpenMode::read);
   if (!file) return "";
@@ -41,7 +41,7 @@ struct Machine {
   SimNode* node = nullptr;
 };
 
-TEST(SimDisk, KillLosesNothingThatWasWritten) {
+TEST(SimDisk, kill_loses_nothing_that_was_written) {
   Machine machine(1);
   ASSERT_TRUE(machine.files().make_directories("/d").has_value());
   auto file = machine.files().open("/d/f", OpenMode::create_new);
@@ -51,7 +51,7 @@ TEST(SimDisk, KillLosesNothingThatWasWritten) {
   EXPECT_EQ(content(machine.files(), "/d/f"), "unsynced");
 }
 
-TEST(SimDisk, PowerLossKeepsWhatWasSynced) {
+TEST(SimDisk, power_loss_keeps_what_was_synced) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     Machine machine(seed);
     ASSERT_TRUE(machine.files().make_directories("/d").has_value());
@@ -79,7 +79,7 @@ std::set<std::string> found_after_power_loss(Prepare prepare) {
   return found;
 }
 
-TEST(SimDisk, PowerLossTearsUnsyncedBytes) {
+TEST(SimDisk, power_loss_tears_unsynced_bytes) {
   std::string a(1024, 'a');
   std::string b(1024, 'b');
   auto found = found_after_power_loss([&](SimFileSystem& files) {
@@ -94,7 +94,7 @@ TEST(SimDisk, PowerLossTearsUnsyncedBytes) {
   EXPECT_EQ(found, (std::set<std::string>{a, b, half, other}));
 }
 
-TEST(SimDisk, PowerLossMayKeepASizeWithoutItsBytes) {
+TEST(SimDisk, power_loss_may_keep_a_size_without_its_bytes) {
   auto found = found_after_power_loss([&](SimFileSystem& files) {
     auto file = files.open("/d/f", OpenMode::create_new);
     EXPECT_TRUE((*file)->sync().has_value());
@@ -107,7 +107,7 @@ TEST(SimDisk, PowerLossMayKeepASizeWithoutItsBytes) {
   EXPECT_TRUE(found.contains("ab"));
 }
 
-TEST(SimDisk, UnsyncedNamesMayBeLostAndRenameIsAtomic) {
+TEST(SimDisk, unsynced_names_may_be_lost_and_rename_is_atomic) {
   auto found = found_after_power_loss([&](SimFileSystem& files) {
     for (const char* text : {"old", "new"}) {
       auto file = files.open("/d/tmp", OpenMode::create_new);
@@ -126,7 +126,7 @@ TEST(SimDisk, UnsyncedNamesMayBeLostAndRenameIsAtomic) {
   EXPECT_EQ(found, (std::set<std::string>{"", "x"}));
 }
 
-TEST(SimDisk, SyncingOneDirectoryDoesNotSyncAnother) {
+TEST(SimDisk, syncing_one_directory_does_not_sync_another) {
   std::set<bool> kept;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     Machine machine(seed);
@@ -144,7 +144,7 @@ TEST(SimDisk, SyncingOneDirectoryDoesNotSyncAnother) {
   EXPECT_EQ(kept.size(), 2u);
 }
 
-TEST(SimDisk, FailedSyncMayLoseBytesThatALaterSyncSeemsToSave) {
+TEST(SimDisk, failed_sync_may_lose_bytes_that_a_later_sync_seems_to_save) {
   std::set<std::string> found;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     Machine machine(seed);
@@ -162,7 +162,7 @@ TEST(SimDisk, FailedSyncMayLoseBytesThatALaterSyncSeemsToSave) {
   EXPECT_EQ(found, (std::set<std::string>{"abc", std::string(3, '\0')}));
 }
 
-TEST(SimDisk, FullDiskTakesAPrefixAndFreesWhatIsRemoved) {
+TEST(SimDisk, full_disk_takes_a_prefix_and_frees_what_is_removed) {
   Machine machine(1);
   machine.files().disk().set_capacity(10 * 4096);
   auto a = machine.files().open("/a", OpenMode::create_new);
@@ -177,7 +177,7 @@ TEST(SimDisk, FullDiskTakesAPrefixAndFreesWhatIsRemoved) {
   EXPECT_TRUE(put(**b, 0, std::string(3 * 4096, 'b')).has_value());
 }
 
-TEST(SimFileSystem, StopsAfterTheGivenNumberOfCalls) {
+TEST(SimFileSystem, stops_after_the_given_number_of_calls) {
   // create, write, sync, rename: every prefix of it is a state that a crash can leave.
   auto publish = [](SimFileSystem& files) -> Result<void> {
     auto file = files.open("/tmp", OpenMode::create_or_open);
@@ -202,7 +202,7 @@ TEST(SimFileSystem, StopsAfterTheGivenNumberOfCalls) {
   }
 }
 
-TEST(SimFileSystem, KillFreesLocks) {
+TEST(SimFileSystem, kill_frees_locks) {
   SimWorld world(1);
   SimNode& a = world.start_node({.host = "a", .machine = "m"});
   SimNode& b = world.start_node({.host = "b", .machine = "m"});
@@ -246,7 +246,7 @@ int count_after_two_processes(std::uint64_t seed, bool locked) {
   return text.empty() ? 0 : text[0];
 }
 
-TEST(SimJobs, JobsOfProcessesInterleaveBetweenFileCalls) {
+TEST(SimJobs, jobs_of_processes_interleave_between_file_calls) {
   EXPECT_EQ(count_after_two_processes(1, true), 40);
   // The canary: without the lock, additions are lost.
   EXPECT_LT(count_after_two_processes(1, false), 40);
@@ -265,7 +265,7 @@ Task<void> note_job(SimNode& node, bool& returned, std::optional<Error>& error) 
   returned = true;
 }
 
-TEST(SimJobs, JobOfAKilledProcessEndsAndItsTaskDoesNot) {
+TEST(SimJobs, job_of_a_killed_process_ends_and_its_task_does_not) {
   for (bool inside : {false, true}) {
     SimWorld world(1);
     SimNode& node = world.start_node({.host = "a"});

@@ -1,4 +1,6 @@
 // SimFabric: the network between simulated hosts, and its faults.
+//
+// Tests: network_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +33,7 @@ class SimFabric {
 
   SimWorld& world() { return world_; }
 
-  /// For links that have no options of their own.
+  /// Sets the options for links that have no options of their own.
   void set_default_link(const LinkOptions& options) { default_link_ = options; }
   void set_link(const std::string& from, const std::string& to, const LinkOptions& options) {
     links_[{from, to}] = options;
@@ -51,7 +53,7 @@ class SimFabric {
   /// Both ends of all connections between the two find them reset.
   void reset_connections(const std::string& a, const std::string& b);
 
-  // For the other files of this directory.
+  // The functions below are for the other files of this directory.
   bool is_blocked(const std::string& from, const std::string& to) const;
   Duration draw_latency(const std::string& from, const std::string& to);
   Duration sending_time(const std::string& from, const std::string& to, std::size_t bytes) const;
@@ -62,7 +64,7 @@ class SimFabric {
   void on_death(const SimNode& node, bool silently);
   std::shared_ptr<Connection> connect(SimNode& client, SimNode& server);
 
-  /// False if the port is taken. Port 0 is replaced by a free one.
+  /// Binds a listener; returns false if the port is taken. Port 0 is replaced by a free one.
   bool bind(const std::string& host, std::uint16_t& port, std::shared_ptr<ListenerState> listener);
   void unbind(const std::string& host, std::uint16_t port) { listeners_.erase({host, port}); }
   std::shared_ptr<ListenerState> listener(const std::string& host, std::uint16_t port) const;

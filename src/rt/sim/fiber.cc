@@ -60,7 +60,7 @@ struct Fiber::Impl {
 
   void allocate_stack();
   void release_stack();
-  /// For the first entry.
+  /// Prepares the context for the first entry.
   void prepare();
   void leave(bool last);
   void enter();

@@ -17,14 +17,14 @@ class Fiber {
   /// A finished fiber begins anew with another body, on the stack that it has: making one costs
   /// more than most bodies do.
   void restart(std::move_only_function<void()> body);
-  /// Finished, or never started.
+  /// A fiber must be finished, or never started, when it is destroyed.
   ~Fiber();
   Fiber(const Fiber&) = delete;
   Fiber& operator=(const Fiber&) = delete;
 
-  /// From outside: runs until the body ends or calls `suspend`.
+  /// Called from outside the fiber: runs it until the body ends or calls `suspend`.
   void resume();
-  /// From inside: returns in the next `resume`.
+  /// Called from inside the fiber: leaves it, and returns at the next `resume`.
   void suspend();
   bool finished() const;
 

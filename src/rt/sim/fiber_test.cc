@@ -7,7 +7,7 @@
 namespace weir::rt::sim {
 namespace {
 
-TEST(Fiber, AlternatesWithItsCaller) {
+TEST(Fiber, alternates_with_its_caller) {
   std::string order;
   Fiber* self = nullptr;
   Fiber fiber([&] {
@@ -27,7 +27,7 @@ TEST(Fiber, AlternatesWithItsCaller) {
   EXPECT_EQ(order, "a1b2c3");
 }
 
-TEST(Fiber, FibersNest) {
+TEST(Fiber, fibers_nest) {
   std::string order;
   Fiber* outer_self = nullptr;
   Fiber* inner_self = nullptr;
@@ -52,7 +52,7 @@ TEST(Fiber, FibersNest) {
   EXPECT_EQ(order, "oijp");
 }
 
-TEST(Fiber, MayBeDroppedUnstarted) {
+TEST(Fiber, may_be_dropped_unstarted) {
   Fiber fiber([] { ADD_FAILURE(); });
 }
 

@@ -3,6 +3,8 @@
 // Inside a job every call takes a little time, in which other processes and other jobs go on.
 // Called elsewhere (by a test, directly) it takes none. Blocking locks wait in a job; elsewhere
 // they fail with `unavailable` when somebody else has the lock, since nothing could release it.
+//
+// Tests: disk_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +35,8 @@ class SimFileSystem final : public FileSystem {
   Result<std::vector<Item>> list(const std::string& path) override;
   Result<std::string> kind(const std::string& path) override;
 
-  /// Calls made so far, of this and of its files: the number of places where a process can stop.
+  /// Counts the calls on this file system and its files: the number of places where a process can
+  /// stop.
   std::uint64_t calls() const { return calls_; }
   /// `more` further calls work; all later ones do nothing and fail with `cancelled`.
   void stop_after(std::uint64_t more) { stop_at_ = calls_ + more; }
@@ -55,7 +58,7 @@ class SimFileSystem final : public FileSystem {
   Result<void> enter(Cost cost, std::string_view what, const std::string& path);
   /// Lets other jobs run before a lock is tried again; fails outside a job.
   Result<void> wait_for_lock(const std::string& path);
-  /// When the process has died: its locks are free.
+  /// Frees the locks of a process that has died.
   void release_everything();
 
   SimNode& node_;

@@ -3,6 +3,8 @@
 //
 // Only `sync` moves bytes from the one to the other. When power is lost, each sector that was
 // written since may have reached the disk or not, and so may a new size.
+//
+// Tests: disk_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +35,7 @@ class SimInode {
   std::uint64_t failed_syncs() const { return failed_syncs_; }
   void lose_power(Random& random);
 
-  /// flock. Holders are told apart by address.
+  /// Takes the lock as flock does. Holders are told apart by address.
   bool try_lock(const void* holder, bool exclusive);
   void unlock(const void* holder);
   void unlock_all() { locks_.clear(); }
@@ -49,7 +51,7 @@ class SimInode {
   std::uint64_t failed_syncs_ = 0;
   std::vector<std::byte> data_;
   std::vector<std::byte> durable_;
-  /// By sector, over the larger of both.
+  /// Which sectors are unsynced; it covers the larger of the two copies.
   std::vector<bool> dirty_;
   std::vector<Lock> locks_;
 };

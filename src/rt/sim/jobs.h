@@ -6,6 +6,8 @@
 //
 // A job whose process dies is not abandoned: its calls fail with `cancelled` from then on, and it
 // runs to its end at once.
+//
+// Tests: disk_test.cc.
 #pragma once
 
 #include <functional>
@@ -28,8 +30,8 @@ class JobRunner {
 
   /// Runs `work` up to the first point where it gives way.
   void start(SimNode& node, std::move_only_function<void()> work);
-  /// Called by simulated blocking calls: lets time `d` pass. Outside a job no time passes. False if
-  /// the job's process has died.
+  /// Called by simulated blocking calls: lets time `d` pass. Outside a job no time passes. Returns
+  /// false if the job's process has died.
   bool give_way(Duration d);
   bool in_job() const { return current_ != nullptr; }
   void cancel_jobs_of(const SimNode& node);

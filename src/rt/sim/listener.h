@@ -1,4 +1,6 @@
 // SimListener: connections that arrive at one port of a simulated host.
+//
+// Tests: network_test.cc.
 #pragma once
 
 #include <deque>
@@ -16,7 +18,7 @@ struct ListenerState {
   explicit ListenerState(SimLoop& loop) : node(&loop.node()), incoming(loop) {}
   SimNode* node;
   Event incoming;
-  /// Connected, not accepted; at most kListenBacklog.
+  /// Connections that are established but not yet accepted; at most kListenBacklog.
   std::deque<std::shared_ptr<Connection>> waiting;
   bool open = true;
 };

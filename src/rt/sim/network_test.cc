@@ -85,7 +85,7 @@ class SimNetworkFaults : public testing::Test {
   int before_ = 0;
 };
 
-TEST_F(SimNetworkFaults, PartitionDelaysAndHealDelivers) {
+TEST_F(SimNetworkFaults, partition_delays_and_heal_delivers) {
   for (int way = 0; way < 3; ++way) {
     if (way != 1) world_.fabric().block("client", "server");
     if (way != 0) world_.fabric().block("server", "client");
@@ -100,7 +100,7 @@ TEST_F(SimNetworkFaults, PartitionDelaysAndHealDelivers) {
   }
 }
 
-TEST_F(SimNetworkFaults, KilledServerBreaksItsConnections) {
+TEST_F(SimNetworkFaults, killed_server_breaks_its_connections) {
   server().kill();
   world_.run_for(1s);
   ASSERT_TRUE(outcome_.error.has_value());
@@ -119,7 +119,7 @@ TEST_F(SimNetworkFaults, KilledServerBreaksItsConnections) {
   EXPECT_GT(fresh.answers, 100);
 }
 
-TEST_F(SimNetworkFaults, VanishedMachineIsSilentUntilItIsBack) {
+TEST_F(SimNetworkFaults, vanished_machine_is_silent_until_it_is_back) {
   world_.lose_power("server");
   world_.run_for(1min);
   EXPECT_FALSE(outcome_.error.has_value());
@@ -134,7 +134,7 @@ TEST_F(SimNetworkFaults, VanishedMachineIsSilentUntilItIsBack) {
   EXPECT_TRUE(outcome_.error->is(ErrorCode::closed));
 }
 
-TEST_F(SimNetworkFaults, PausedServerAnswersLater) {
+TEST_F(SimNetworkFaults, paused_server_answers_later) {
   server().pause();
   world_.run_for(1s);
   answers_since();
@@ -151,7 +151,7 @@ TEST_F(SimNetworkFaults, PausedServerAnswersLater) {
   EXPECT_GT(patient.answers, 100);
 }
 
-TEST_F(SimNetworkFaults, ResetEndsBothSides) {
+TEST_F(SimNetworkFaults, reset_ends_both_sides) {
   world_.fabric().reset_connections("client", "server");
   world_.run_for(1s);
   ASSERT_TRUE(outcome_.error.has_value());
@@ -159,7 +159,7 @@ TEST_F(SimNetworkFaults, ResetEndsBothSides) {
   EXPECT_EQ(server().running(), 1u);
 }
 
-TEST_F(SimNetworkFaults, PartitionedConnectTimesOutOrCompletesAfterHeal) {
+TEST_F(SimNetworkFaults, partitioned_connect_times_out_or_completes_after_heal) {
   world_.fabric().partition("client", "server");
   Outcome first;
   client_.spawn(ping(client_, first));
@@ -174,7 +174,7 @@ TEST_F(SimNetworkFaults, PartitionedConnectTimesOutOrCompletesAfterHeal) {
   EXPECT_GT(second.answers, 100);
 }
 
-TEST_F(SimNetworkFaults, SlowLinkIsSlow) {
+TEST_F(SimNetworkFaults, slow_link_is_slow) {
   world_.fabric().set_link("server", "client",
                            {.latency_min = 100ms, .latency_max = 100ms, .slow_one_in = 0});
   world_.run_for(200ms);
@@ -207,7 +207,7 @@ Task<void> sink(SimNode& node, std::size_t& total, MonoTime& ended) {
   }
 }
 
-TEST(SimNetwork, BandwidthIsLimited) {
+TEST(SimNetwork, bandwidth_is_limited) {
   SimWorld world(3);
   world.fabric().set_link("source", "sink", {.bytes_per_second = 1'000'000});
   SimNode& source = world.start_node({.host = "source"});
@@ -251,7 +251,7 @@ std::uint64_t run_with_faults(std::uint64_t seed) {
   return world.trace_hash();
 }
 
-TEST(SimNetwork, EqualSeedsGiveEqualTracesUnderFaults) {
+TEST(SimNetwork, equal_seeds_give_equal_traces_under_faults) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     EXPECT_EQ(run_with_faults(seed), run_with_faults(seed)) << "seed " << seed;
   }

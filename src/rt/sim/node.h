@@ -8,6 +8,8 @@
 //
 // Its clocks are its own: monotonic time starts at a random point and may run at a wrong rate, the
 // wall clock may be wrong and jump.
+//
+// Tests: world_test.cc.
 #pragma once
 
 #include <concepts>
@@ -33,7 +35,7 @@ class SimFileSystem;
 
 struct SimNodeOptions {
   std::string host;
-  /// Whose disk it sees; several hosts may share one. Empty: that of `host`.
+  /// The machine whose disk the process sees; several hosts may share one. If empty, it is `host`.
   std::string machine = {};
   /// Added to the true wall time.
   Duration wall_skew = 0ms;
@@ -55,7 +57,7 @@ class SimLoop final : public Loop {
   bool cancel(TimerKey key) override { return world_.cancel(key); }
 
   SimNode& node() { return node_; }
-  /// In order of making, for the trace.
+  /// Loops are numbered in order of creation, for the trace.
   std::uint64_t number() const { return number_; }
 
  private:
@@ -83,14 +85,14 @@ class SimNode {
   bool paused() const { return paused_; }
 
   SimLoop& loop() { return *loops_.front(); }
-  /// A further thread of this process.
+  /// Adds a further thread of this process.
   SimLoop& make_loop();
   Network& network() { return *network_; }
   SimFileSystem& files() { return *files_; }
   Workers& workers() { return *workers_; }
   Random& random() { return random_; }
 
-  /// An object that lives until the process exits; see above.
+  /// Makes an object that lives until the process exits, and is leaked if it is killed.
   template <class T, class... Args>
   T& make(Args&&... args) {
     auto object = std::make_unique<Held<T>>(std::forward<Args>(args)...);
@@ -110,7 +112,7 @@ class SimNode {
   void vanish() { die(true); }
   /// After all tasks have ended: destroys what `make` made.
   void exit();
-  /// Time passes, the process does not; the kernel still takes data in.
+  /// Freezes the process while time passes; its kernel still receives data.
   void pause() { paused_ = true; }
   void resume();
 

@@ -1,4 +1,6 @@
 // SimFile: one open file of a simulated process.
+//
+// Tests: disk_test.cc.
 #pragma once
 
 #include <memory>
@@ -41,8 +43,8 @@ class SimFile final : public File {
   using Cost = SimFileSystem::Cost;
   Result<void> lock(bool exclusive);
   Result<void> check_writable() const;
-  /// Of a transfer without the page cache: the kernel would refuse it, so a caller that is careless
-  /// here is a bug.
+  /// Checks a transfer that bypasses the page cache. The kernel would refuse a misaligned one, so
+  /// that is a bug in the caller.
   Result<void> check_direct(std::uint64_t offset, Bytes memory) const;
   void release() { inode_->unlock(this); }
 

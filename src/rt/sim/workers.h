@@ -1,4 +1,6 @@
 // SimWorkers: the worker pool of a simulated process. Jobs start after a random delay.
+//
+// Tests: rt/asio/contract_loop_test.cc.
 #pragma once
 
 #include "rt/sim/jobs.h"

@@ -58,8 +58,8 @@ class SimWorld {
   /// Runs everything up to and including `t`; the clock then shows `t`.
   void run_until(MonoTime t);
   void run_for(Duration d) { run_until(now_ + d); }
-  /// Runs while `predicate()` holds. False if it still held after `limit` or with nothing left to
-  /// happen.
+  /// Runs while `predicate()` holds. Returns false if it still held after `limit` or with nothing
+  /// left to happen.
   bool run_while(const std::function<bool()>& predicate, Duration limit);
 
   /// Hash of everything that has happened so far.
@@ -103,7 +103,7 @@ class SimWorld {
   std::map<Place, Event> events_;
   std::unordered_map<std::uint64_t, MonoTime> timers_;
   std::map<std::string, std::unique_ptr<SimDisk>> disks_;
-  /// Dead ones too: connections and events still name them.
+  /// All nodes, including dead ones, since connections and events still refer to them.
   std::vector<std::unique_ptr<SimNode>> nodes_;
   std::unique_ptr<SimFabric> fabric_;
   std::unique_ptr<JobRunner> jobs_;

@@ -22,7 +22,7 @@ Task<void> wander(SimNode& node, int steps) {
   }
 }
 
-/// A busy little world; its hash.
+/// Runs a busy little world and returns its trace hash.
 std::uint64_t run_once(std::uint64_t seed) {
   SimWorld world(seed);
   for (const char* host : {"a", "b", "c"}) {
@@ -34,12 +34,12 @@ std::uint64_t run_once(std::uint64_t seed) {
   return world.trace_hash();
 }
 
-TEST(SimWorld, EqualSeedsGiveEqualTraces) {
+TEST(SimWorld, equal_seeds_give_equal_traces) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) EXPECT_EQ(run_once(seed), run_once(seed));
   EXPECT_NE(run_once(1), run_once(2));
 }
 
-TEST(SimWorld, NotesArePartOfTheTrace) {
+TEST(SimWorld, notes_are_part_of_the_trace) {
   SimWorld a(1);
   SimWorld b(1);
   EXPECT_EQ(a.trace_hash(), b.trace_hash());
@@ -48,7 +48,7 @@ TEST(SimWorld, NotesArePartOfTheTrace) {
   EXPECT_NE(a.trace_hash(), b.trace_hash());
 }
 
-TEST(SimWorld, TimeMovesOnlyAsToldAndEventsAreDoneInOrder) {
+TEST(SimWorld, time_moves_only_as_told_and_events_are_done_in_order) {
   SimWorld world(1);
   std::vector<int> order;
   MonoTime start = world.now();
@@ -81,7 +81,7 @@ struct Part {
 
 Task<void> wait_for_ever(Part& part) { co_await part.event.wait(); }
 
-TEST(SimNode, KilledProcessNeverRunsAgainAndIsNotUnwound) {
+TEST(SimNode, killed_process_never_runs_again_and_is_not_unwound) {
   SimWorld world(1);
   SimNode& node = world.start_node({.host = "a"});
   int ticks = 0;
@@ -106,7 +106,7 @@ TEST(SimNode, KilledProcessNeverRunsAgainAndIsNotUnwound) {
   EXPECT_EQ(ticks, 300);
 }
 
-TEST(SimNode, ExitDestroysWhatTheProcessMade) {
+TEST(SimNode, exit_destroys_what_the_process_made) {
   SimWorld world(1);
   SimNode& node = world.start_node({.host = "a"});
   int destroyed = 0;
@@ -116,7 +116,7 @@ TEST(SimNode, ExitDestroysWhatTheProcessMade) {
   EXPECT_EQ(destroyed, 2);
 }
 
-TEST(SimNode, PausedProcessLosesTimeButNoEvents) {
+TEST(SimNode, paused_process_loses_time_but_no_events) {
   SimWorld world(1);
   SimNode& node = world.start_node({.host = "a"});
   int ticks = 0;
@@ -135,7 +135,7 @@ TEST(SimNode, PausedProcessLosesTimeButNoEvents) {
   EXPECT_EQ(ticks, 201);
 }
 
-TEST(SimNode, ClocksAreItsOwn) {
+TEST(SimNode, clocks_are_its_own) {
   SimWorld world(1);
   SimNode& right = world.start_node({.host = "right"});
   SimNode& fast = world.start_node({.host = "fast", .wall_skew = 3s, .clock_rate_ppm = 2'000'000});
@@ -160,7 +160,7 @@ Task<void> sleep_until_shown(Loop& loop, MonoTime at, bool& early) {
   if (loop.now() < at) early = true;
 }
 
-TEST(SimNode, TimersAreNeverEarlyWhateverTheRate) {
+TEST(SimNode, timers_are_never_early_whatever_the_rate) {
   SimWorld world(1);
   bool early = false;
   for (std::int64_t rate : {500'000, 999'999, 1'000'000, 1'000'001, 1'999'993}) {

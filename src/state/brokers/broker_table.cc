@@ -8,7 +8,7 @@ void Broker::create(EditKey, BrokerState state) {
   live_ = true;
   state_ = std::move(state);
   HashWords words;
-  const BrokerInfo& info = state_.info;
+  const api::BrokerInfo& info = state_.info;
   words.add(info.incarnation).add(std::int64_t{info.node_id.value});
   words.add(std::uint64_t{info.zone.has_value()}).add(std::string_view(info.zone.value_or("")));
   words.add(std::uint64_t{info.shared_identity}).add(std::string_view(info.software_version));
@@ -16,7 +16,7 @@ void Broker::create(EditKey, BrokerState state) {
   words.add(std::uint64_t{state_.level_min.value}).add(std::uint64_t{state_.level_max.value});
   Hash128 endpoints;
   for (std::size_t i = 0; i < info.endpoints.size(); ++i) {
-    const BrokerEndpoint& endpoint = info.endpoints[i];
+    const api::BrokerEndpoint& endpoint = info.endpoints[i];
     HashWords one;
     one.add(std::uint64_t{i}).add(std::string_view(endpoint.listener));
     one.add(std::string_view(endpoint.protocol)).add(std::string_view(endpoint.host));
@@ -73,7 +73,7 @@ void BrokerTable::consume(Ledger& ledger, Incarnation incarnation, CommandCounte
 void BrokerTable::vouch(Ledger& ledger, Incarnation incarnation, Position position) {
   ledger.edit(brokers_.find(incarnation)->second,
               [&](Broker& unit, EditKey key) { unit.vouch(key, position); });
-  auto listed = std::find_if(list_.begin(), list_.end(), [&](const BrokerInfo& info) {
+  auto listed = std::find_if(list_.begin(), list_.end(), [&](const api::BrokerInfo& info) {
     return info.incarnation == incarnation;
   });
   listed->last_sign = position;
@@ -83,8 +83,9 @@ void BrokerTable::rebuild_list() {
   list_.clear();
   for (const auto& [incarnation, broker] : brokers_) list_.push_back(broker.state().info);
   // The map is ordered by incarnation, and the sort keeps that order within a node id.
-  std::stable_sort(list_.begin(), list_.end(),
-                   [](const BrokerInfo& a, const BrokerInfo& b) { return a.node_id < b.node_id; });
+  std::stable_sort(
+      list_.begin(), list_.end(),
+      [](const api::BrokerInfo& a, const api::BrokerInfo& b) { return a.node_id < b.node_id; });
 }
 
 const BrokerConfigs* BrokerTable::configs(NodeId node) const {
@@ -92,7 +93,7 @@ const BrokerConfigs* BrokerTable::configs(NodeId node) const {
   return at == configs_.end() ? nullptr : &at->second;
 }
 
-void BrokerTable::set_configs(Ledger& ledger, NodeId node, ConfigMap configs,
+void BrokerTable::set_configs(Ledger& ledger, NodeId node, api::ConfigMap configs,
                               std::int32_t version) {
   ledger.edit(configs_[node], [&](BrokerConfigs& unit, EditKey key) {
     unit.set(key, node, std::move(configs), version);

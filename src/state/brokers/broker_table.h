@@ -3,14 +3,16 @@
 // A broker's counter lives as long as its registration; what is forgotten here can never be
 // mistaken for new again, because registrations older than the last forgetting are refused (spec
 // Incarnations.tla).
+//
+// Tests: brokers_test.cc.
 #pragma once
 
 #include <map>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/hash.h"
 #include "base/ids.h"
-#include "state/catalog.h"
 #include "state/ledger.h"
 #include "state/state.h"
 #include "state/unit.h"
@@ -31,19 +33,19 @@ class Broker {
  private:
   bool live_ = false;
   BrokerState state_;
-  /// Of what never changes after the registration.
+  /// The hash of the fields that never change after registration.
   Hash128 registration_;
 };
 
 class BrokerConfigs {
  public:
-  const ConfigMap& configs() const { return configs_; }
+  const api::ConfigMap& configs() const { return configs_; }
   std::int32_t version() const { return version_; }
 
-  /// Even without any key, the version stays.
+  /// The unit outlives its last key, so that its version is kept.
   bool live() const { return version_ != 0; }
   Hash128 hash() const;
-  void set(EditKey, NodeId node, ConfigMap configs, std::int32_t version) {
+  void set(EditKey, NodeId node, api::ConfigMap configs, std::int32_t version) {
     node_ = node;
     configs_ = std::move(configs);
     version_ = version;
@@ -51,32 +53,32 @@ class BrokerConfigs {
 
  private:
   NodeId node_;
-  ConfigMap configs_;
+  api::ConfigMap configs_;
   std::int32_t version_ = 0;
 };
 
 class BrokerTable {
  public:
   const BrokerState* find(Incarnation incarnation) const;
-  /// Live brokers, by node id and incarnation.
-  const std::vector<BrokerInfo>& list() const { return list_; }
+  /// Lists the live brokers, sorted by node id and incarnation.
+  const std::vector<api::BrokerInfo>& list() const { return list_; }
   const std::map<Incarnation, Broker>& all() const { return brokers_; }
 
   void add(Ledger& ledger, BrokerState state);
   void remove(Ledger& ledger, Incarnation incarnation);
-  /// These require that it is registered.
+  /// These record a broker's latest command and sign of life. The broker must be registered.
   void consume(Ledger& ledger, Incarnation incarnation, CommandCounter counter);
   void vouch(Ledger& ledger, Incarnation incarnation, Position position);
 
   const std::map<NodeId, BrokerConfigs>& all_configs() const { return configs_; }
   const BrokerConfigs* configs(NodeId node) const;
-  void set_configs(Ledger& ledger, NodeId node, ConfigMap configs, std::int32_t version);
+  void set_configs(Ledger& ledger, NodeId node, api::ConfigMap configs, std::int32_t version);
 
  private:
   void rebuild_list();
 
   std::map<Incarnation, Broker> brokers_;
-  std::vector<BrokerInfo> list_;
+  std::vector<api::BrokerInfo> list_;
   std::map<NodeId, BrokerConfigs> configs_;
 };
 

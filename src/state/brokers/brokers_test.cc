@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "api/preferred_broker.h"
 #include "state/commands/append_spans.h"
 #include "state/commands/deregister_broker.h"
 #include "state/commands/expire_broker.h"
@@ -26,7 +27,7 @@ command::RegisterBroker registration(const State& state, std::string host) {
 
 std::vector<std::int32_t> node_ids(const State& state) {
   std::vector<std::int32_t> ids;
-  for (const BrokerInfo& broker : state.brokers()) ids.push_back(broker.node_id.value);
+  for (const api::BrokerInfo& broker : state.brokers()) ids.push_back(broker.node_id.value);
   return ids;
 }
 
@@ -54,7 +55,7 @@ TEST(Brokers, that_register_again_keep_their_node_id_where_nobody_holds_it) {
   EXPECT_EQ(node_ids(cluster.state()), (std::vector<std::int32_t>{1, 2, 3}));
   command = registration(cluster.state(), "odd");
   command.former_node_id = -2;
-  EXPECT_EQ(cluster.propose(command, 6).refusal, Refusal::malformed);
+  EXPECT_EQ(cluster.propose(command, 6).refusal, api::Refusal::malformed);
 }
 
 TEST(Brokers, may_ask_for_a_node_id_and_supersede_who_holds_it) {
@@ -63,7 +64,7 @@ TEST(Brokers, may_ask_for_a_node_id_and_supersede_who_holds_it) {
   command.requested_node_id = 1;
   EXPECT_EQ(cluster.propose(command, 2).items.at(0).value, 1);
   EXPECT_FALSE(cluster.state().is_registered(broker_id(1)));
-  EXPECT_EQ(cluster.propose(command::Vouch{}, 1).refusal, Refusal::not_registered);
+  EXPECT_EQ(cluster.propose(command::Vouch{}, 1).refusal, api::Refusal::not_registered);
   EXPECT_EQ(cluster.state().last_forget(), Position(2));
   EXPECT_EQ(node_ids(cluster.state()), (std::vector<std::int32_t>{1}));
 }
@@ -90,11 +91,11 @@ TEST(Brokers, registered_before_the_last_forgetting_are_refused) {
   cluster.add_broker(2);
   command::RegisterBroker old = registration(cluster.state(), "host3");
   cluster.propose(command::DeregisterBroker{}, 2);
-  EXPECT_EQ(cluster.propose(old, 3).refusal, Refusal::stale_registration);
-  EXPECT_EQ(cluster.propose(registration(cluster.state(), "host3"), 3).refusal, Refusal::none);
+  EXPECT_EQ(cluster.propose(old, 3).refusal, api::Refusal::stale_registration);
+  EXPECT_EQ(cluster.propose(registration(cluster.state(), "host3"), 3).refusal, api::Refusal::none);
 }
 
-/// Spec Incarnations: copies of a forgotten broker's commands live on in other brokers.
+/// Copies of a forgotten broker's commands live on in other brokers (the model Incarnations.tla).
 TEST(Brokers, that_were_forgotten_never_have_a_command_applied_again) {
   Cluster cluster;
   std::vector<SharedBytes> copies;
@@ -108,10 +109,10 @@ TEST(Brokers, that_were_forgotten_never_have_a_command_applied_again) {
   expire.incarnation = Uuid::from_bytes(broker_id(2).view());
   expire.voucher_position =
       static_cast<std::int64_t>(cluster.state().broker(broker_id(2))->info.last_sign.value);
-  ASSERT_EQ(cluster.propose(expire).refusal, Refusal::none);
+  ASSERT_EQ(cluster.propose(expire).refusal, api::Refusal::none);
   Folded again = cluster.fold(cluster.log().entry({whole_life}));
-  EXPECT_EQ(again.outcomes.at(0).refusal, Refusal::stale_registration);
-  EXPECT_EQ(again.outcomes.at(1).refusal, Refusal::not_registered);
+  EXPECT_EQ(again.outcomes.at(0).refusal, api::Refusal::stale_registration);
+  EXPECT_EQ(again.outcomes.at(1).refusal, api::Refusal::not_registered);
 }
 
 TEST(Brokers, are_expired_only_by_their_last_sign_of_life) {
@@ -123,11 +124,11 @@ TEST(Brokers, are_expired_only_by_their_last_sign_of_life) {
   command::ExpireBroker expire;
   expire.incarnation = Uuid::from_bytes(broker_id(2).view());
   expire.voucher_position = old_sign;
-  EXPECT_EQ(cluster.propose(expire).refusal, Refusal::guard_mismatch);
+  EXPECT_EQ(cluster.propose(expire).refusal, api::Refusal::guard_mismatch);
   expire.voucher_position = old_sign + 1;
   EXPECT_EQ(cluster.state().brokers()[1].last_sign.value, static_cast<std::uint64_t>(old_sign + 1));
-  EXPECT_EQ(cluster.propose(expire).refusal, Refusal::none);
-  EXPECT_EQ(cluster.propose(expire).refusal, Refusal::not_found);
+  EXPECT_EQ(cluster.propose(expire).refusal, api::Refusal::none);
+  EXPECT_EQ(cluster.propose(expire).refusal, api::Refusal::not_found);
 }
 
 TEST(Brokers, each_change_of_the_live_set_is_a_new_placement_epoch) {
@@ -148,10 +149,10 @@ TEST(Brokers, whose_levels_exclude_the_cluster_are_refused) {
   command::RegisterBroker command = registration(cluster.state(), "new");
   command.feature_level_max = 0;
   command.feature_level_min = 0;
-  EXPECT_EQ(cluster.propose(command, 2).refusal, Refusal::unsupported_level);
+  EXPECT_EQ(cluster.propose(command, 2).refusal, api::Refusal::unsupported_level);
   command.feature_level_min = 2;
   command.feature_level_max = 3;
-  EXPECT_EQ(cluster.propose(command, 2).refusal, Refusal::unsupported_level);
+  EXPECT_EQ(cluster.propose(command, 2).refusal, api::Refusal::unsupported_level);
 }
 
 TEST(Brokers, with_impossible_registrations_are_refused) {
@@ -165,39 +166,39 @@ TEST(Brokers, with_impossible_registrations_are_refused) {
   bad[4].endpoints[0].host = "";
   bad[5].session_timeout_ms = 0;
   for (const command::RegisterBroker& command : bad)
-    EXPECT_EQ(cluster.propose(command, 2).refusal, Refusal::malformed);
-  EXPECT_EQ(cluster.propose(good, 2).refusal, Refusal::none);
-  EXPECT_EQ(cluster.propose(good, 2).refusal, Refusal::malformed);  // a second time
+    EXPECT_EQ(cluster.propose(command, 2).refusal, api::Refusal::malformed);
+  EXPECT_EQ(cluster.propose(good, 2).refusal, api::Refusal::none);
+  EXPECT_EQ(cluster.propose(good, 2).refusal, api::Refusal::malformed);  // a second time
 }
 
 // --- leaders ---
 
 TEST(Leaders, are_in_the_zone_of_the_client_where_it_has_brokers) {
-  std::vector<BrokerInfo> brokers(4);
+  std::vector<api::BrokerInfo> brokers(4);
   for (std::size_t i = 0; i < 4; ++i) {
     brokers[i].node_id = NodeId(static_cast<std::int32_t>(i + 1));
     brokers[i].zone = i < 2 ? "a" : "b";
   }
   std::array<int, 5> leads{};
   for (std::int32_t p = 0; p < 1'000; ++p) {
-    PartitionRef at{testing::topic_id("t"), PartitionIndex(p)};
-    EXPECT_LE(leader_of(brokers, at, "a").node_id.value, 2);
-    EXPECT_GT(leader_of(brokers, at, "b").node_id.value, 2);
-    EXPECT_EQ(&leader_of(brokers, at, "nowhere"), &leader_of(brokers, at, std::nullopt));
-    ++leads.at(static_cast<std::size_t>(leader_of(brokers, at, std::nullopt).node_id.value));
+    api::PartitionRef at{testing::topic_id("t"), PartitionIndex(p)};
+    EXPECT_LE(api::leader_of(brokers, at, "a").node_id.value, 2);
+    EXPECT_GT(api::leader_of(brokers, at, "b").node_id.value, 2);
+    EXPECT_EQ(&api::leader_of(brokers, at, "nowhere"), &api::leader_of(brokers, at, std::nullopt));
+    ++leads.at(static_cast<std::size_t>(api::leader_of(brokers, at, std::nullopt).node_id.value));
   }
   for (std::size_t node = 1; node <= 4; ++node) EXPECT_GT(leads[node], 150);
 }
 
 TEST(Leaders, move_only_to_or_from_the_broker_that_changes) {
-  std::vector<BrokerInfo> brokers(3);
+  std::vector<api::BrokerInfo> brokers(3);
   for (std::size_t i = 0; i < 3; ++i) brokers[i].node_id = NodeId(static_cast<std::int32_t>(i + 1));
-  std::vector<BrokerInfo> fewer = {brokers[0], brokers[2]};
+  std::vector<api::BrokerInfo> fewer = {brokers[0], brokers[2]};
   for (std::int32_t p = 0; p < 300; ++p) {
-    PartitionRef at{testing::topic_id("t"), PartitionIndex(p)};
-    NodeId before = leader_of(brokers, at, std::nullopt).node_id;
+    api::PartitionRef at{testing::topic_id("t"), PartitionIndex(p)};
+    NodeId before = api::leader_of(brokers, at, std::nullopt).node_id;
     if (before.value != 2) {
-      EXPECT_EQ(leader_of(fewer, at, std::nullopt).node_id, before);
+      EXPECT_EQ(api::leader_of(fewer, at, std::nullopt).node_id, before);
     }
   }
 }

@@ -52,18 +52,19 @@ BrokerState broker_of(const command::RegisterBroker& command, const FoldContext&
   return broker;
 }
 
-bool share_address(const BrokerInfo& a, const BrokerInfo& b) {
-  for (const BrokerEndpoint& x : a.endpoints) {
-    for (const BrokerEndpoint& y : b.endpoints) {
+bool share_address(const api::BrokerInfo& a, const api::BrokerInfo& b) {
+  for (const api::BrokerEndpoint& x : a.endpoints) {
+    for (const api::BrokerEndpoint& y : b.endpoints) {
       if (x.host == y.host && x.port == y.port) return true;
     }
   }
   return false;
 }
 
-/// The same process started again, as far as anybody can see: same node id or advertised address.
-/// Brokers behind one shared identity have both in common and are still several.
-bool supersedes(const BrokerInfo& fresh, std::int32_t requested_node_id, const BrokerInfo& old) {
+/// Whether `fresh` looks like a restart of `old`: it has the same node id or advertised address.
+/// Brokers behind one shared identity have both in common and are still distinct.
+bool supersedes(const api::BrokerInfo& fresh, std::int32_t requested_node_id,
+                const api::BrokerInfo& old) {
   if (fresh.shared_identity && old.shared_identity) return false;
   return old.node_id.value == requested_node_id || share_address(fresh, old);
 }
@@ -71,16 +72,18 @@ bool supersedes(const BrokerInfo& fresh, std::int32_t requested_node_id, const B
 /// The lowest id from 1 that no live broker holds; brokers with a shared identity share theirs. A
 /// process that was expired keeps its former one where it can: to clients, an id that moves to
 /// another live process is a broker that changed its address.
-NodeId free_node_id(const std::vector<BrokerInfo>& brokers,
+NodeId free_node_id(const std::vector<api::BrokerInfo>& brokers,
                     const command::RegisterBroker& command) {
   std::int32_t id = 1;
-  for (const BrokerInfo& broker : brokers) {
+  for (const api::BrokerInfo& broker : brokers) {
     if (command.shared_identity && broker.shared_identity) return broker.node_id;
   }
-  const auto held = [&](const BrokerInfo& b) { return b.node_id.value == command.former_node_id; };
+  const auto held = [&](const api::BrokerInfo& b) {
+    return b.node_id.value == command.former_node_id;
+  };
   if (command.former_node_id >= 0 && std::ranges::none_of(brokers, held))
     return NodeId(command.former_node_id);
-  for (const BrokerInfo& broker : brokers) {
+  for (const api::BrokerInfo& broker : brokers) {
     if (broker.node_id.value == id) ++id;
   }
   return NodeId(id);
@@ -107,32 +110,32 @@ void fold(FoldContext& context, const command::RegisterBroker& command, Verdict&
   const Meta& meta = context.tables.meta;
   BrokerTable& brokers = context.tables.brokers;
   if (brokers.find(context.incarnation) != nullptr || !well_formed(command, context))
-    return verdict.refuse(Refusal::malformed);
+    return verdict.refuse(api::Refusal::malformed);
   if (static_cast<std::uint64_t>(command.folded_position) < meta->last_forget.value)
-    return verdict.refuse(Refusal::stale_registration);
+    return verdict.refuse(api::Refusal::stale_registration);
   if (command.feature_level_min > meta->level.value ||
       command.feature_level_max < meta->level.value)
-    return verdict.refuse(Refusal::unsupported_level);
+    return verdict.refuse(api::Refusal::unsupported_level);
 
   BrokerState fresh = broker_of(command, context);
   std::vector<Incarnation> superseded;
-  for (const BrokerInfo& old : brokers.list()) {
+  for (const api::BrokerInfo& old : brokers.list()) {
     if (supersedes(fresh.info, command.requested_node_id, old))
       superseded.push_back(old.incarnation);
   }
   if (brokers.list().size() - superseded.size() >= kBrokersMax || placement_exhausted(context))
-    return verdict.refuse(Refusal::limit_reached);
+    return verdict.refuse(api::Refusal::limit_reached);
   for (const Incarnation& old : superseded) forget(context, old);
 
   fresh.info.node_id = command.requested_node_id >= 0 ? NodeId(command.requested_node_id)
                                                       : free_node_id(brokers.list(), command);
-  verdict.item(Refusal::none, fresh.info.node_id.value);
+  verdict.item(api::Refusal::none, fresh.info.node_id.value);
   brokers.add(context.ledger(), std::move(fresh));
   count_placement(context);
 }
 
 void fold(FoldContext& context, const command::DeregisterBroker&, Verdict& verdict) {
-  if (placement_exhausted(context)) return verdict.refuse(Refusal::limit_reached);
+  if (placement_exhausted(context)) return verdict.refuse(api::Refusal::limit_reached);
   forget(context, context.incarnation);
   count_placement(context);
 }
@@ -140,10 +143,10 @@ void fold(FoldContext& context, const command::DeregisterBroker&, Verdict& verdi
 void fold(FoldContext& context, const command::ExpireBroker& command, Verdict& verdict) {
   auto incarnation = Incarnation::from_bytes(command.incarnation.view());
   const BrokerState* broker = context.tables.brokers.find(incarnation);
-  if (broker == nullptr) return verdict.refuse(Refusal::not_found);
+  if (broker == nullptr) return verdict.refuse(api::Refusal::not_found);
   if (broker->info.last_sign.value != static_cast<std::uint64_t>(command.voucher_position))
-    return verdict.refuse(Refusal::guard_mismatch);
-  if (placement_exhausted(context)) return verdict.refuse(Refusal::limit_reached);
+    return verdict.refuse(api::Refusal::guard_mismatch);
+  if (placement_exhausted(context)) return verdict.refuse(api::Refusal::limit_reached);
   forget(context, incarnation);
   count_placement(context);
 }

@@ -4,6 +4,8 @@
 // digest at that position says so; once there is a vote, the others vote too, and each can tell
 // from the log alone whether it is the one that is wrong. While a noted snapshot has a differing
 // vote, nobody truncates the log. Votes of snapshots that are no longer noted are dropped.
+//
+// Tests: maintenance_test.cc.
 #pragma once
 
 #include <map>

@@ -14,7 +14,7 @@ namespace weir::state {
 void fold_genesis(FoldContext& context, const command::Genesis& command, Verdict& verdict) {
   if (command.cluster_id.empty() || command.cluster_id.size() > kClusterIdBytesMax ||
       command.shard_count != 1 || command.feature_level < 1) {
-    return verdict.refuse(Refusal::malformed);
+    return verdict.refuse(api::Refusal::malformed);
   }
   context.tables.edit_meta([&](MetaValues& meta) {
     meta.cluster_id = command.cluster_id;
@@ -24,15 +24,15 @@ void fold_genesis(FoldContext& context, const command::Genesis& command, Verdict
 }
 
 void fold(FoldContext&, const command::Genesis&, Verdict& verdict) {
-  verdict.refuse(Refusal::malformed);  // a log begins once
+  verdict.refuse(api::Refusal::malformed);  // a log begins once
 }
 
 void fold(FoldContext& context, const command::RaiseFeatureLevel& command, Verdict& verdict) {
   std::int32_t current = context.tables.meta->level.value;
-  if (command.feature_level <= current) return verdict.refuse(Refusal::guard_mismatch);
+  if (command.feature_level <= current) return verdict.refuse(api::Refusal::guard_mismatch);
   for (const auto& [incarnation, broker] : context.tables.brokers.all()) {
     if (broker.state().level_max.value < command.feature_level)
-      return verdict.refuse(Refusal::unsupported_level);
+      return verdict.refuse(api::Refusal::unsupported_level);
   }
   context.tables.edit_meta([&](MetaValues& meta) {
     meta.level = FeatureLevel(narrow<std::uint16_t>(command.feature_level));
@@ -42,7 +42,7 @@ void fold(FoldContext& context, const command::RaiseFeatureLevel& command, Verdi
 void fold(FoldContext& context, const command::NoteSnapshot& command, Verdict& verdict) {
   if (command.snapshot_position < 0 || command.snapshot_counter < 0 || command.bytes < 0 ||
       static_cast<std::uint64_t>(command.snapshot_position) >= context.position().value) {
-    return verdict.refuse(Refusal::malformed);
+    return verdict.refuse(api::Refusal::malformed);
   }
   NotedSnapshot noted;
   noted.position = Position(static_cast<std::uint64_t>(command.snapshot_position));
@@ -54,7 +54,7 @@ void fold(FoldContext& context, const command::NoteSnapshot& command, Verdict& v
   noted.noted_at = context.position();
   const std::vector<NotedSnapshot>& known = context.tables.meta->noted_snapshots;
   if (!known.empty() && noted.position <= known.back().position)
-    return verdict.refuse(Refusal::guard_mismatch);
+    return verdict.refuse(api::Refusal::guard_mismatch);
   context.tables.edit_meta([&](MetaValues& meta) {
     if (meta.noted_snapshots.size() == kNotedSnapshotsKept)
       meta.noted_snapshots.erase(meta.noted_snapshots.begin());
@@ -64,10 +64,10 @@ void fold(FoldContext& context, const command::NoteSnapshot& command, Verdict& v
 }
 
 void fold(FoldContext& context, const command::AdvanceHorizon& command, Verdict& verdict) {
-  if (command.horizon < 0) return verdict.refuse(Refusal::malformed);
+  if (command.horizon < 0) return verdict.refuse(api::Refusal::malformed);
   Position horizon(static_cast<std::uint64_t>(command.horizon));
-  if (horizon > context.position()) return verdict.refuse(Refusal::malformed);
-  if (horizon <= context.tables.meta->horizon) return verdict.refuse(Refusal::guard_mismatch);
+  if (horizon > context.position()) return verdict.refuse(api::Refusal::malformed);
+  if (horizon <= context.tables.meta->horizon) return verdict.refuse(api::Refusal::guard_mismatch);
   context.tables.edit_meta([&](MetaValues& meta) { meta.horizon = horizon; });
 }
 

@@ -9,30 +9,31 @@
 namespace weir::state {
 
 void fold(FoldContext& context, const command::AdvanceClock& command, Verdict& verdict) {
-  if (command.wall_ms <= 0) return verdict.refuse(Refusal::malformed);
+  if (command.wall_ms <= 0) return verdict.refuse(api::Refusal::malformed);
   Tables& tables = context.tables;
   std::vector<Incarnation> live;
-  for (const BrokerInfo& broker : tables.brokers.list()) live.push_back(broker.incarnation);
+  for (const api::BrokerInfo& broker : tables.brokers.list()) live.push_back(broker.incarnation);
   tables.ledger.edit(tables.clock, [&](LogClock& unit, EditKey key) {
-    unit.change(key).read(live, tables.meta->created_ms,
-                          {context.incarnation, command.wall_ms, context.position()});
+    unit.change(key).read(
+        live, tables.meta->created_ms,
+        {context.incarnation, command.wall_ms, context.position(), context.level});
   });
 }
 
 void fold(FoldContext& context, const command::ReportDigest& command, Verdict& verdict) {
-  if (command.snapshot_position < 0) return verdict.refuse(Refusal::malformed);
+  if (command.snapshot_position < 0) return verdict.refuse(api::Refusal::malformed);
   Position at(static_cast<std::uint64_t>(command.snapshot_position));
   Tables& tables = context.tables;
   const std::vector<NotedSnapshot>& noted = tables.meta->noted_snapshots;
   bool known = std::any_of(noted.begin(), noted.end(),
                            [at](const NotedSnapshot& snapshot) { return snapshot.position == at; });
-  if (!known) return verdict.refuse(Refusal::not_found);
+  if (!known) return verdict.refuse(api::Refusal::not_found);
   Hash128 digest;
   digest.low = static_cast<std::uint64_t>(command.digest_low);
   digest.high = static_cast<std::uint64_t>(command.digest_high);
   auto votes = tables.digest_votes->votes.find(at);
   if (votes != tables.digest_votes->votes.end() && votes->second.size() >= kDigestVotesMax)
-    return verdict.refuse(Refusal::limit_reached);
+    return verdict.refuse(api::Refusal::limit_reached);
   tables.ledger.edit(tables.digest_votes, [&](DigestVotes& unit, EditKey key) {
     unit.change(key).votes[at][context.incarnation] = digest;
   });

@@ -3,6 +3,7 @@
 
 #include "state/cluster/log_clock.h"
 #include "state/commands/advance_clock.h"
+#include "state/commands/deregister_broker.h"
 #include "state/commands/note_snapshot.h"
 #include "state/commands/report_digest.h"
 #include "state/limits.h"
@@ -16,10 +17,13 @@ using testing::broker_id;
 using testing::Cluster;
 
 constexpr std::int64_t kNow = 1'700'000'000'000;
+constexpr std::int64_t kMinute = 60'000;
+constexpr std::int64_t kDay = 86'400'000;
 constexpr std::int64_t kYear = 31'536'000'000;
 
 void tell(Cluster& cluster, std::int64_t ms, std::uint64_t broker = 1) {
-  ASSERT_EQ(cluster.propose(command::AdvanceClock{.wall_ms = ms}, broker).refusal, Refusal::none);
+  ASSERT_EQ(cluster.propose(command::AdvanceClock{.wall_ms = ms}, broker).refusal,
+            api::Refusal::none);
 }
 
 TEST(LogClock, of_several_brokers_is_the_lower_median) {
@@ -84,6 +88,61 @@ TEST(LogClock, knows_by_when_a_position_was_folded) {
   EXPECT_FALSE(cluster.state().folded_by_ms(later.next().next()).has_value());
 }
 
+TEST(LogClock, a_clock_that_was_behind_makes_nothing_older) {
+  for (auto [level, behind] :
+       {std::pair(testing::kLevel, 50 * kMinute), std::pair(kLevel2, 8 * kDay)}) {
+    Cluster cluster(level);
+    const State& state = cluster.state();
+    tell(cluster, kNow);
+    const Position before = *state.position();
+    tell(cluster, kNow - behind);
+    const Position meanwhile = *state.position();
+    tell(cluster, kNow + kMinute);
+    tell(cluster, kNow + kMinute + kClockSettleMs);
+    EXPECT_EQ(state.folded_by_ms(before), kNow);
+    EXPECT_GE(state.folded_by_ms(meanwhile), kNow + kMinute);
+    EXPECT_EQ(state.position_folded_by(kNow), before);
+    EXPECT_EQ(state.position_folded_by(kNow - 1), std::nullopt);
+  }
+}
+
+TEST(LogClock, a_clock_that_was_ahead_keeps_nothing_young) {
+  Cluster cluster(kLevel2);
+  tell(cluster, kNow + kYear);
+  tell(cluster, kNow + kYear + kClockSettleMs);
+  const Position meanwhile = *cluster.state().position();
+  tell(cluster, kNow);
+  tell(cluster, kNow + kMinute);
+  EXPECT_EQ(cluster.state().folded_by_ms(meanwhile), kNow);
+}
+
+TEST(LogClock, follows_a_broker_that_runs_for_a_minute_each_night_by_one_night) {
+  Cluster cluster(kLevel2);
+  auto live = [&, broker = std::uint64_t{1}](std::int64_t ms) mutable {
+    cluster.propose(command::DeregisterBroker{}, broker);
+    cluster.add_broker(++broker);
+    tell(cluster, ms, broker);
+  };
+  for (std::int64_t night = 0; night <= 3; ++night) live(kNow + night * kDay);
+  EXPECT_EQ(cluster.state().clock_ms(), kNow + 2 * kDay);
+  EXPECT_EQ(cluster.state().folded_by_ms(*cluster.state().position()), kNow + 3 * kDay);
+  live(kNow + kYear);
+  live(kNow + 2 * kYear);
+  EXPECT_EQ(cluster.state().clock_ms(), kNow + 2 * kDay);
+}
+
+TEST(LogClock, knows_the_age_of_every_position_of_a_week_to_a_few_percent) {
+  constexpr std::int64_t kMinutes = 7 * kDay / kMinute;
+  Cluster cluster(kLevel2);
+  Position at = cluster.log().next();
+  for (std::int64_t i = 0; i <= kMinutes; ++i) tell(cluster, kNow + i * kMinute);
+  for (std::int64_t i = 0; i <= kMinutes; ++i, at = at.next()) {
+    const std::int64_t too_young = *cluster.state().folded_by_ms(at) - (kNow + i * kMinute);
+    ASSERT_GE(too_young, 0) << i;
+    ASSERT_LE(too_young, (kMinutes - i) * kMinute / 30) << i;
+  }
+}
+
 TEST(LogClock, thins_old_marks) {
   ClockValues clock;
   for (std::uint64_t i = 1; i <= 10'000; ++i)
@@ -104,7 +163,7 @@ TEST(LogClock, and_votes_survive_a_snapshot) {
   note.snapshot_position = 1;
   cluster.propose(note);
   EXPECT_EQ(cluster.propose(command::ReportDigest{.snapshot_position = 1, .digest_low = 5}).refusal,
-            Refusal::none);
+            api::Refusal::none);
   SnapshotWriter writer(cluster.state());
   while (!writer.step(10)) {
   }
@@ -118,11 +177,11 @@ TEST(LogClock, and_votes_survive_a_snapshot) {
 TEST(DigestVotes, are_kept_as_long_as_the_snapshot_is_noted) {
   Cluster cluster;
   EXPECT_EQ(cluster.propose(command::ReportDigest{.snapshot_position = 1}).refusal,
-            Refusal::not_found);
+            api::Refusal::not_found);
   for (std::int64_t position = 1; position <= 5; ++position) {
     command::NoteSnapshot note;
     note.snapshot_position = position;
-    ASSERT_EQ(cluster.propose(note).refusal, Refusal::none) << position;
+    ASSERT_EQ(cluster.propose(note).refusal, api::Refusal::none) << position;
     if (position == 1)
       cluster.propose(command::ReportDigest{.snapshot_position = 1, .digest_low = 9});
     if (position < 5) {

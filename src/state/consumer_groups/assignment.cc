@@ -5,16 +5,16 @@
 
 namespace weir::state {
 
-const HeldPartition* find_held(const HeldList& list, const PartitionRef& at) {
+const HeldPartition* find_held(const HeldList& list, const api::PartitionRef& at) {
   auto found = std::ranges::lower_bound(list, at, {}, &HeldPartition::at);
   return found != list.end() && found->at == at ? &*found : nullptr;
 }
 
-bool contains(const PartitionList& list, const PartitionRef& at) {
+bool contains(const api::PartitionList& list, const api::PartitionRef& at) {
   return std::ranges::binary_search(list, at);
 }
 
-void normalise(PartitionList& list) {
+void normalise(api::PartitionList& list) {
   std::ranges::sort(list);
   auto rest = std::ranges::unique(list);
   list.erase(rest.begin(), rest.end());
@@ -27,19 +27,19 @@ HeldList merged(const HeldList& a, const HeldList& b) {
   return out;
 }
 
-bool all_held(const PartitionList& list, const HeldList& held) {
+bool all_held(const api::PartitionList& list, const HeldList& held) {
   return std::ranges::all_of(
-      list, [&](const PartitionRef& at) { return find_held(held, at) != nullptr; });
+      list, [&](const api::PartitionRef& at) { return find_held(held, at) != nullptr; });
 }
 
-bool any_held(const PartitionList& list, const HeldList& held) {
+bool any_held(const api::PartitionList& list, const HeldList& held) {
   return std::ranges::any_of(
-      list, [&](const PartitionRef& at) { return find_held(held, at) != nullptr; });
+      list, [&](const api::PartitionRef& at) { return find_held(held, at) != nullptr; });
 }
 
-Hash128 hash_of(const PartitionList& list, UnitKind kind) {
+Hash128 hash_of(const api::PartitionList& list, UnitKind kind) {
   Hash128 sum;
-  for (const PartitionRef& at : list)
+  for (const api::PartitionRef& at : list)
     sum += HashWords().add(at.topic).add(std::int64_t{at.partition.value}).finish(kind);
   return sum;
 }

@@ -7,7 +7,7 @@
 
 namespace weir::state {
 
-std::size_t ConsumerGroup::RefHash::operator()(const PartitionRef& at) const {
+std::size_t ConsumerGroup::RefHash::operator()(const api::PartitionRef& at) const {
   return mix(at.topic.low64() ^ static_cast<std::uint64_t>(at.partition.value));
 }
 
@@ -118,7 +118,7 @@ void ConsumerGroup::set_regexes(Regexes regexes) {
   }
 }
 
-void ConsumerGroup::set_target(std::string_view id, PartitionList target) {
+void ConsumerGroup::set_target(std::string_view id, api::PartitionList target) {
   auto at = members_.find(id);
   if (at == members_.end() || at->second.target == target) return;
   members_hash_ -= hash_of(at->second);

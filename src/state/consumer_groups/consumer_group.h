@@ -8,6 +8,8 @@
 // Invariants: no partition is held by two members; an instance id names one member; the target
 // epoch never passes the group epoch. The hash follows every change at once, so that an edit costs
 // the changed member alone. A value; the group table owns it and changes it within an edit.
+//
+// Tests: consumer_groups_test.cc and random_groups_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -21,13 +23,13 @@
 
 namespace weir::state {
 
-/// As ListGroups and ConsumerGroupDescribe name them.
+/// The states of a group, as ListGroups and ConsumerGroupDescribe name them.
 enum class ConsumerGroupState : std::uint8_t { empty, assigning, reconciling, stable };
 
 class ConsumerGroup {
  public:
   using Members = std::map<std::string, ConsumerMember, std::less<>>;
-  /// Topics that each regular expression of a member matched, sorted.
+  /// Maps each regular expression of a member to the sorted topics that it matched.
   using Regexes = std::map<std::string, std::vector<std::string>, std::less<>>;
 
   const Members& members() const { return members_; }
@@ -35,37 +37,37 @@ class ConsumerGroup {
   const ConsumerMember* find_static(std::string_view instance) const;
   std::int32_t epoch() const { return epoch_; }
   std::int32_t target_epoch() const { return target_epoch_; }
-  /// Of the topics that the newest assignment was computed from.
+  /// The hash of the topics from which the newest assignment was computed.
   std::uint64_t metadata_hash() const { return metadata_hash_; }
   const Regexes& regexes() const { return regexes_; }
-  bool held(const PartitionRef& at) const { return held_.contains(at); }
+  bool held(const api::PartitionRef& at) const { return held_.contains(at); }
   ConsumerGroupState state() const;
   /// Whether this member reads the topic, by name or by its expression.
   bool subscribes(const ConsumerMember& member, std::string_view topic) const;
   bool subscribes(std::string_view topic) const;
-  /// Members of the classic protocol, and whether nobody else is left.
+  /// Whether the group has members and all of them speak the classic protocol.
   bool all_classic() const;
 
   Hash128 hash() const;
-  /// Memory that members and expressions take, about.
+  /// Estimates the memory that members and expressions take.
   std::size_t bytes() const { return members_bytes_ + regexes_bytes_; }
 
-  /// Adds or replaces by id. False, and nothing changed, if it holds what another member holds or
-  /// has another member's instance id.
+  /// Adds a member, or replaces the one with its id. Returns false and changes nothing if it holds
+  /// another member's partition or instance id.
   bool put(ConsumerMember member);
   void remove(std::string_view id);
-  /// False if the epoch cannot rise any more.
+  /// Raises the group epoch, or returns false if that is at its limit.
   bool bump_epoch();
   void set_epoch(std::int32_t epoch) { epoch_ = epoch; }
   void set_target_epoch(std::int32_t epoch) { target_epoch_ = epoch; }
   void set_metadata_hash(std::uint64_t hash) { metadata_hash_ = hash; }
   void set_regexes(Regexes regexes);
-  void set_target(std::string_view id, PartitionList target);
+  void set_target(std::string_view id, api::PartitionList target);
   void vouch(std::string_view id, Position at);
 
  private:
   struct RefHash {
-    std::size_t operator()(const PartitionRef& at) const;
+    std::size_t operator()(const api::PartitionRef& at) const;
   };
   void forget(const ConsumerMember& member);
 
@@ -75,9 +77,11 @@ class ConsumerGroup {
   Members members_;
   std::map<std::string, std::string, std::less<>> statics_;
   Regexes regexes_;
-  /// Looked up only, never walked: its order is not the same everywhere.
-  std::unordered_set<PartitionRef, RefHash> held_;
-  /// Sums over members and expressions.
+  /// The partitions that any member holds. Never iterate over them: the order differs between
+  /// brokers.
+  std::unordered_set<api::PartitionRef, RefHash> held_;
+  /// These running sums of hashes and sizes spare an edit the walk over all members and
+  /// expressions.
   Hash128 members_hash_;
   std::size_t members_bytes_ = 0;
   std::size_t regexes_bytes_ = 0;

@@ -108,15 +108,15 @@ void migrate(TestGroup& test) {
   test.send(sync);
   auto fresh = TestGroup::joining("new");
   fresh.group_id = "migrant";
-  ASSERT_EQ(test.send(fresh).refusal, Refusal::none);
-  ASSERT_EQ(test.send(classic_join("old")).refusal, Refusal::none);
+  ASSERT_EQ(test.send(fresh).refusal, api::Refusal::none);
+  ASSERT_EQ(test.send(classic_join("old")).refusal, api::Refusal::none);
   command::LeaveConsumerGroup leave{.group_id = "migrant"};
   leave.members.push_back({"new", std::nullopt, false});
   test.send(leave);
   std::int32_t epoch = test.cluster.state().groups().find("migrant")->consumer()->epoch();
   ASSERT_EQ(test.send(command::DowngradeConsumerGroup{.group_id = "migrant", .group_epoch = epoch})
                 .refusal,
-            Refusal::none);
+            api::Refusal::none);
 }
 
 void record_log() {

@@ -1,6 +1,7 @@
 #include "state/consumer_groups/embedded.h"
 
 #include "base/ensure.h"
+#include "serial/limits.h"
 #include "serial/reader.h"
 #include "serial/writer.h"
 
@@ -11,9 +12,24 @@ using serial::Form;
 using serial::Null;
 using serial::Reader;
 
-constexpr serial::ElementSize kText{.wire_min = 2, .memory = sizeof(std::string)};
 constexpr serial::ElementSize kNumber{.wire_min = 4, .memory = 4};
 constexpr serial::ElementSize kTopic{.wire_min = 6, .memory = 56};
+
+/// Reads the version and the topics, with which every subscription begins. If the list breaks off,
+/// `in` fails and the names before the break are kept. Reader::array and Reader::string would give
+/// up earlier, and so change which offsets the fold protects.
+EmbeddedSubscription read_version_and_topics(Reader& in) {
+  const std::size_t count_max = in.remaining() / sizeof(std::uint16_t);
+  EmbeddedSubscription out;
+  out.version = in.int16("embedded.version");
+  const std::size_t count = in.uint32("embedded.topics");
+  if (count > count_max) in.fail_value("embedded.topics");
+  for (std::size_t i = 0; i < count && in.ok(); ++i) {
+    const SharedBytes name = in.raw(in.uint16("embedded.topic"), "embedded.topic");
+    if (in.ok()) out.topics.emplace_back(as_text(name.view()));
+  }
+  return out;
+}
 
 NamedPartitions read_partitions(Reader& in) {
   NamedPartitions out;
@@ -30,14 +46,17 @@ NamedPartitions read_partitions(Reader& in) {
 
 }  // namespace
 
+std::vector<std::string> subscribed_topics(const SharedBytes& bytes) {
+  Reader in(bytes);
+  return read_version_and_topics(in).topics;
+}
+
 std::optional<EmbeddedSubscription> parse_subscription(const SharedBytes& bytes) {
   Reader in(bytes);
-  EmbeddedSubscription out;
-  out.version = in.int16("embedded.version");
+  EmbeddedSubscription out = read_version_and_topics(in);
   if (out.version < 0) return std::nullopt;
-  std::size_t count = in.array(Form::classic, kText, "embedded.topics");
-  for (std::size_t i = 0; i < count && in.ok(); ++i)
-    out.topics.push_back(in.string(Form::classic, "embedded.topic"));
+  for (const std::string& topic : out.topics)
+    if (topic.size() > serial::kStringBytesMax) return std::nullopt;
   in.nullable_bytes(Form::classic, Null::allowed, "embedded.user_data");
   if (out.version >= 1) out.owned = read_partitions(in);
   if (out.version >= 2) in.int32("embedded.generation");

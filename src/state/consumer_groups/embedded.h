@@ -29,10 +29,13 @@ struct EmbeddedSubscription {
   std::optional<std::string> rack;
 };
 
-/// Nothing if the bytes are not such a message.
+/// Returns the topics that a subscription names. A malformed one yields those that can be read.
+std::vector<std::string> subscribed_topics(const SharedBytes& bytes);
+
+/// These parse a whole message, and return nothing if it is malformed.
 std::optional<EmbeddedSubscription> parse_subscription(const SharedBytes& bytes);
 std::optional<NamedPartitions> parse_assignment(const SharedBytes& bytes);
-/// An assignment without user data.
+/// Encodes an assignment without user data.
 SharedBytes encode_assignment(std::int16_t version, const NamedPartitions& partitions);
 
 }  // namespace weir::state

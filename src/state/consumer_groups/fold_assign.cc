@@ -19,28 +19,28 @@ bool well_formed(const Command& command) {
   if (!command.regexes) return true;
   return std::ranges::all_of(*command.regexes, [](const Command::ResolvedRegex& resolved) {
     return resolved.regex.size() <= kGroupTextBytesMax &&
-           resolved.topics.size() <= kTopicsPerConsumerMax &&
+           resolved.topics.size() <= api::kTopicsPerConsumerMax &&
            std::ranges::all_of(resolved.topics, [](const std::string& topic) {
-             return topic.size() <= kTopicNameBytesMax;
+             return topic.size() <= api::kTopicNameBytesMax;
            });
   });
 }
 
-/// Whether it was computed from the group as it is.
-Refusal check_guards(const ConsumerGroup& group, const Command& command) {
+/// Refuses an assignment that was not computed from the group as it is now.
+api::Refusal check_guards(const ConsumerGroup& group, const Command& command) {
   if (group.epoch() != command.group_epoch || group.target_epoch() != command.target_epoch)
-    return Refusal::guard_mismatch;
-  if (group.epoch() == group.target_epoch() && !command.bump) return Refusal::guard_mismatch;
-  if (command.bump && group.epoch() == kConsumerEpochMax) return Refusal::limit_reached;
+    return api::Refusal::guard_mismatch;
+  if (group.epoch() == group.target_epoch() && !command.bump) return api::Refusal::guard_mismatch;
+  if (command.bump && group.epoch() == kConsumerEpochMax) return api::Refusal::limit_reached;
   // A static member may have been replaced without a new epoch.
   bool known = std::ranges::all_of(command.targets, [&](const Command::MemberTarget& target) {
     return group.find(target.member_id) != nullptr;
   });
-  return known ? Refusal::none : Refusal::guard_mismatch;
+  return known ? api::Refusal::none : api::Refusal::guard_mismatch;
 }
 
-PartitionList list_of(const Command::MemberTarget& target) {
-  PartitionList list;
+api::PartitionList list_of(const Command::MemberTarget& target) {
+  api::PartitionList list;
   for (const auto& topic : target.topics)
     for (std::int32_t partition : topic.partitions)
       list.push_back({topic.topic_id, PartitionIndex(partition)});
@@ -75,19 +75,19 @@ void take_targets(ConsumerGroup& group, const Command& command) {
 }  // namespace
 
 void fold(FoldContext& context, const Command& command, Verdict& verdict) {
-  if (!well_formed(command)) return verdict.refuse(Refusal::malformed);
+  if (!well_formed(command)) return verdict.refuse(api::Refusal::malformed);
   GroupTable& groups = context.tables.groups;
   Slot slot = groups.find_slot(command.group_id);
-  if (slot == kNoSlot || groups.group(slot)->kind != GroupKind::consumer)
-    return verdict.refuse(Refusal::group_not_found);
-  Refusal refusal = check_guards(*groups.group(slot).consumer(), command);
-  if (refusal != Refusal::none) return verdict.refuse(refusal);
+  if (slot == kNoSlot || groups.group(slot)->kind != api::GroupKind::consumer)
+    return verdict.refuse(api::Refusal::group_not_found);
+  api::Refusal refusal = check_guards(*groups.group(slot).consumer(), command);
+  if (refusal != api::Refusal::none) return verdict.refuse(refusal);
   groups.edit_consumer(context.ledger(), slot,
                        [&](ConsumerGroup& group) { take_targets(group, command); });
   for (const std::string& id : command.advance) {
     const ConsumerGroup& group = *groups.group(slot).consumer();
     const ConsumerMember* member = group.find(id);
-    // Somebody who is away, or who has to give something up first, moves by its own heartbeat.
+    // A member that is away, or has to give something up first, advances by its own heartbeat.
     if (member == nullptr || member->away() || member->classic) continue;
     HeartbeatEffect effect;
     effect.member = *member;
@@ -98,7 +98,7 @@ void fold(FoldContext& context, const Command& command, Verdict& verdict) {
       ENSURE(changed.put(std::move(*effect.member)));
     });
   }
-  verdict.item(Refusal::none, groups.group(slot).consumer()->epoch());
+  verdict.item(api::Refusal::none, groups.group(slot).consumer()->epoch());
 }
 
 }  // namespace weir::state

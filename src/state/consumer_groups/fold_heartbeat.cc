@@ -14,7 +14,7 @@ bool well_formed(const command::ConsumerGroupHeartbeat& command) {
   if (command.group_id.empty() || command.member_id.empty() || command.member_epoch < 0 ||
       command.members_max < 1 || command.session_timeout_ms < 1)
     return false;
-  if (command.topics && command.topics->size() > kTopicsPerConsumerMax) return false;
+  if (command.topics && command.topics->size() > api::kTopicsPerConsumerMax) return false;
   const auto short_enough = [](const std::string& text) {
     return text.size() <= kGroupTextBytesMax;
   };
@@ -24,48 +24,51 @@ bool well_formed(const command::ConsumerGroupHeartbeat& command) {
          short_enough(command.rack_id.value_or("")) && short_enough(command.regex.value_or("")) &&
          short_enough(command.assignor.value_or("")) &&
          (!command.topics || std::ranges::all_of(*command.topics, [](const std::string& topic) {
-           return topic.size() <= kTopicNameBytesMax;
+           return topic.size() <= api::kTopicNameBytesMax;
          }));
 }
 
-/// A join says what its member holds, which is true until the member is answered by anybody: one
-/// that lands behind its own repetition would free what the member was told to be its own.
-bool as_judged(const GroupTable& groups, const command::ConsumerGroupHeartbeat& command) {
+/// Whether a join's member has shown no sign of life since the join was proposed. A join lists what
+/// its member holds; one that landed after its own retry would free partitions that the member has
+/// since been given.
+bool join_guard_holds(const GroupTable& groups, const command::ConsumerGroupHeartbeat& command) {
   if (command.guard_sign < 0 || command.member_epoch != 0) return true;
   const Slot slot = groups.find_slot(command.group_id);
   const ConsumerGroup* group = slot == kNoSlot ? nullptr : groups.group(slot).consumer();
   return sign_for_join(group, command).value == static_cast<std::uint64_t>(command.guard_sign);
 }
 
-/// The group that a join is for, made or turned into one of this kind where it may be.
-Refusal enter(FoldContext& context, const command::ConsumerGroupHeartbeat& command, Slot& slot) {
+/// Sets `slot` to the heartbeat's group. A join may create the group or convert a classic one.
+api::Refusal find_or_make_group(FoldContext& context,
+                                const command::ConsumerGroupHeartbeat& command, Slot& slot) {
   GroupTable& groups = context.tables.groups;
   slot = groups.find_slot(command.group_id);
   bool joins = command.member_epoch == 0;
   if (slot == kNoSlot) {
-    if (!joins) return Refusal::group_not_found;
-    if (!has_room(context.tables, true, 0)) return Refusal::limit_reached;
+    if (!joins) return api::Refusal::group_not_found;
+    if (!has_room(context.tables, true, 0)) return api::Refusal::limit_reached;
     GroupValues values;
     values.id = command.group_id;
     slot = groups.add(context.ledger(), std::move(values));
-    groups.set_kind(context.ledger(), slot, GroupKind::consumer);
-    return Refusal::none;
+    groups.set_kind(context.ledger(), slot, api::GroupKind::consumer);
+    return api::Refusal::none;
   }
   const Group& group = groups.group(slot);
-  if (group->kind == GroupKind::consumer) return Refusal::none;
-  if (!joins) return Refusal::group_not_found;
+  if (group->kind == api::GroupKind::consumer) return api::Refusal::none;
+  if (!joins) return api::Refusal::group_not_found;
   if (group.counts.members != 0) {
-    if (!command.may_upgrade || group->protocol_type != "consumer") return Refusal::group_exists;
+    if (!command.may_upgrade || group->protocol_type != "consumer")
+      return api::Refusal::group_exists;
     if (group.counts.members >= static_cast<std::size_t>(command.members_max))
-      return Refusal::group_full;
+      return api::Refusal::group_full;
     return upgrade_group(context, slot);
   }
   groups.drop_classic_members(context.ledger(), slot);
   const std::int32_t generation = group->generation;
-  groups.set_kind(context.ledger(), slot, GroupKind::consumer);
+  groups.set_kind(context.ledger(), slot, api::GroupKind::consumer);
   groups.edit_consumer(context.ledger(), slot,
                        [&](ConsumerGroup& inside) { inside.set_epoch(generation); });
-  return Refusal::none;
+  return api::Refusal::none;
 }
 
 /// Expressions that no member uses any more are forgotten.
@@ -100,7 +103,7 @@ bool fits(const FoldContext& context, const ConsumerGroup& group, const Heartbea
   if (!effect.member) return true;
   bool fresh = group.find(effect.member->id) == nullptr && effect.replaces.empty();
   if (fresh && group.members().size() >= kGroupMembersMax) return false;
-  // Who stays may change what it says, but for more than all groups may take.
+  // A known member may change its subscription, as long as all groups stay within their memory.
   return (!effect.bumps || group.epoch() < kConsumerEpochMax) &&
          has_room(context.tables, false, effect.bumps ? bytes_of(*effect.member) : 0);
 }
@@ -110,8 +113,8 @@ void apply_effect(FoldContext& context, Slot slot, HeartbeatEffect effect) {
   member.last_sign = context.position();
   std::string id = member.id;
   context.tables.groups.edit_consumer(context.ledger(), slot, [&](ConsumerGroup& group) {
-    // `judge` gave it nothing that another member holds, and an instance id that is free or taken
-    // over from the member that it replaces.
+    // `effect_of_heartbeat` gave it nothing that another member holds, and an instance id that is
+    // free or taken over from the member that it replaces.
     if (!effect.replaces.empty()) group.remove(effect.replaces);
     ENSURE(group.put(std::move(member)));
     if (effect.bumps) ENSURE(group.bump_epoch());
@@ -131,10 +134,11 @@ void drop_consumer(FoldContext& context, Slot slot, const std::string& id) {
   if (context.tables.groups.group(slot).consumer()->members().empty())
     context.tables.groups.edit(context.ledger(), slot, [&](GroupValues& values) {
       values.empty_since_ms = context.entry.header.wall.value;
+      if (context.level >= kLevel2) values.phase_since = context.position();
     });
 }
 
-void sign_consumer(FoldContext& context, Slot slot, std::string_view id) {
+void set_consumer_last_sign(FoldContext& context, Slot slot, std::string_view id) {
   std::string member(id);
   context.tables.groups.edit_consumer(context.ledger(), slot, [&](ConsumerGroup& group) {
     group.vouch(member, context.position());
@@ -143,33 +147,35 @@ void sign_consumer(FoldContext& context, Slot slot, std::string_view id) {
 }
 
 void fold(FoldContext& context, const command::ConsumerGroupHeartbeat& command, Verdict& verdict) {
-  if (!well_formed(command)) return verdict.refuse(Refusal::malformed);
-  if (!as_judged(context.tables.groups, command)) return verdict.refuse(Refusal::guard_mismatch);
+  if (!well_formed(command)) return verdict.refuse(api::Refusal::malformed);
+  if (!join_guard_holds(context.tables.groups, command))
+    return verdict.refuse(api::Refusal::guard_mismatch);
   Slot slot = kNoSlot;
-  Refusal refusal = enter(context, command, slot);
-  if (refusal != Refusal::none) return verdict.refuse(refusal);
+  api::Refusal refusal = find_or_make_group(context, command, slot);
+  if (refusal != api::Refusal::none) return verdict.refuse(refusal);
   const ConsumerGroup& group = *context.tables.groups.group(slot).consumer();
-  HeartbeatEffect effect = judge(group, command, nullptr, topic_names(context.tables));
-  if (effect.refusal == Refusal::none && !fits(context, group, effect))
-    effect.refusal = Refusal::limit_reached;
-  if (effect.refusal != Refusal::none) return verdict.refuse(effect.refusal);
+  HeartbeatEffect effect =
+      effect_of_heartbeat(group, command, nullptr, topic_names(context.tables));
+  if (effect.refusal == api::Refusal::none && !fits(context, group, effect))
+    effect.refusal = api::Refusal::limit_reached;
+  if (effect.refusal != api::Refusal::none) return verdict.refuse(effect.refusal);
   if (effect.member)
     apply_effect(context, slot, std::move(effect));
   else
-    sign_consumer(context, slot, command.member_id);
-  verdict.item(Refusal::none,
+    set_consumer_last_sign(context, slot, command.member_id);
+  verdict.item(api::Refusal::none,
                context.tables.groups.group(slot).consumer()->find(command.member_id)->epoch);
 }
 
 void fold(FoldContext& context, const command::LeaveConsumerGroup& command, Verdict& verdict) {
   Slot slot = context.tables.groups.find_slot(command.group_id);
-  if (slot == kNoSlot || context.tables.groups.group(slot)->kind != GroupKind::consumer)
-    return verdict.refuse(Refusal::group_not_found);
+  if (slot == kNoSlot || context.tables.groups.group(slot)->kind != api::GroupKind::consumer)
+    return verdict.refuse(api::Refusal::group_not_found);
   for (const auto& leaving : command.members) {
     const ConsumerGroup& group = *context.tables.groups.group(slot).consumer();
     ClaimedConsumer claimed = find_claimed(group, leaving.member_id, leaving.instance_id);
     verdict.item(claimed.refusal);
-    if (claimed.refusal != Refusal::none) continue;
+    if (claimed.refusal != api::Refusal::none) continue;
     if (leaving.temporary && claimed.member->instance)
       temporarily_leave(context, slot, *claimed.member);
     else
@@ -179,17 +185,17 @@ void fold(FoldContext& context, const command::LeaveConsumerGroup& command, Verd
 
 void fold(FoldContext& context, const command::FenceConsumerMember& command, Verdict& verdict) {
   Slot slot = context.tables.groups.find_slot(command.group_id);
-  if (slot == kNoSlot || context.tables.groups.group(slot)->kind != GroupKind::consumer)
-    return verdict.refuse(Refusal::group_not_found);
+  if (slot == kNoSlot || context.tables.groups.group(slot)->kind != api::GroupKind::consumer)
+    return verdict.refuse(api::Refusal::group_not_found);
   const ConsumerMember* member =
       context.tables.groups.group(slot).consumer()->find(command.member_id);
-  if (member == nullptr) return verdict.refuse(Refusal::not_found);
+  if (member == nullptr) return verdict.refuse(api::Refusal::not_found);
   // A member of the classic protocol is told to join again, and late if it does not.
   bool late = member->state == MemberState::unrevoked ||
               (member->classic &&
                member->epoch < context.tables.groups.group(slot).consumer()->target_epoch());
   if (member->epoch != command.member_epoch || !late)
-    return verdict.refuse(Refusal::guard_mismatch);
+    return verdict.refuse(api::Refusal::guard_mismatch);
   drop_consumer(context, slot, command.member_id);
 }
 

@@ -28,7 +28,7 @@ class TestGroup {
 
   explicit TestGroup(std::int32_t partitions = 4) { cluster.add_topic(kTopic, partitions); }
 
-  /// A heartbeat that says only who it is.
+  /// Builds a heartbeat that only identifies its member.
   static Heartbeat plain(std::string member, std::int32_t epoch) {
     Heartbeat out;
     out.group_id = kId;
@@ -59,21 +59,21 @@ class TestGroup {
     sent.push_back(encoded(command));
     return cluster.propose(command);
   }
-  Refusal beat(const Heartbeat& heartbeat) { return send(heartbeat).refusal; }
-  Refusal join(std::string member) { return beat(joining(std::move(member))); }
-  /// At its present epoch, owning what it says.
-  Refusal beat(const std::string& id, const Partitions& owned) {
+  api::Refusal beat(const Heartbeat& heartbeat) { return send(heartbeat).refusal; }
+  api::Refusal join(std::string member) { return beat(joining(std::move(member))); }
+  /// Sends a heartbeat at the member's present epoch that claims these partitions.
+  api::Refusal beat(const std::string& id, const Partitions& owned) {
     Heartbeat out = plain(id, member(id).epoch);
     out.owned = owning(owned);
     return beat(out);
   }
-  Refusal leave(std::string member, std::optional<std::string> instance = std::nullopt,
-                bool temporary = false) {
+  api::Refusal leave(std::string member, std::optional<std::string> instance = std::nullopt,
+                     bool temporary = false) {
     command::LeaveConsumerGroup command;
     command.group_id = kId;
     command.members.push_back({std::move(member), std::move(instance), temporary});
     CommandOutcome outcome = send(command);
-    return outcome.refusal != Refusal::none ? outcome.refusal : outcome.items.at(0).refusal;
+    return outcome.refusal != api::Refusal::none ? outcome.refusal : outcome.items.at(0).refusal;
   }
   command::AssignConsumerGroup assignment(const std::map<std::string, Partitions>& targets) {
     command::AssignConsumerGroup out;
@@ -89,7 +89,7 @@ class TestGroup {
     }
     return out;
   }
-  Refusal assign(const std::map<std::string, Partitions>& targets) {
+  api::Refusal assign(const std::map<std::string, Partitions>& targets) {
     return send(assignment(targets)).refusal;
   }
 

@@ -10,15 +10,15 @@ namespace {
 
 using Heartbeat = command::ConsumerGroupHeartbeat;
 
-HeartbeatEffect refused(Refusal why) {
+HeartbeatEffect refused(api::Refusal why) {
   HeartbeatEffect effect;
   effect.refusal = why;
   return effect;
 }
 
-std::optional<PartitionList> owned_of(const Heartbeat& heartbeat) {
+std::optional<api::PartitionList> owned_of(const Heartbeat& heartbeat) {
   if (!heartbeat.owned) return std::nullopt;
-  PartitionList list;
+  api::PartitionList list;
   for (const auto& topic : *heartbeat.owned)
     for (std::int32_t partition : topic.partitions)
       list.push_back({topic.topic_id, PartitionIndex(partition)});
@@ -26,22 +26,23 @@ std::optional<PartitionList> owned_of(const Heartbeat& heartbeat) {
   return list;
 }
 
-/// A lost answer is forgiven: the epoch before is good if nothing was held that is lost since.
-Refusal check_epoch(const ConsumerMember& member, std::int32_t epoch,
-                    const std::optional<PartitionList>& owned) {
-  if (epoch == 0 || epoch == member.epoch) return Refusal::none;
+/// Checks the member's epoch. An answer may have been lost, so the previous epoch is accepted if
+/// the member claims only partitions that are still assigned to it.
+api::Refusal check_epoch(const ConsumerMember& member, std::int32_t epoch,
+                         const std::optional<api::PartitionList>& owned) {
+  if (epoch == 0 || epoch == member.epoch) return api::Refusal::none;
   bool previous = epoch < member.epoch && epoch == member.previous_epoch;
-  if (previous && owned && all_held(*owned, member.assigned)) return Refusal::none;
-  return Refusal::fenced_member_epoch;
+  if (previous && owned && all_held(*owned, member.assigned)) return api::Refusal::none;
+  return api::Refusal::fenced_member_epoch;
 }
 
-/// Whom the heartbeat is about: a known member, nobody yet (a new one), or a refusal.
+/// The sender of a heartbeat. Without a member and without a refusal, the sender is new.
 struct Found {
-  Refusal refusal = Refusal::none;
+  api::Refusal refusal = api::Refusal::none;
   const ConsumerMember* member = nullptr;
 };
 
-/// Who has its instance id, or else, which is enough for a join, its member id.
+/// Finds the sender by its instance id if it has one. A join may also match by member id.
 const ConsumerMember* present_member(const ConsumerGroup& group, const Heartbeat& heartbeat) {
   if (!heartbeat.instance_id) return group.find(heartbeat.member_id);
   const ConsumerMember* member = group.find_static(*heartbeat.instance_id);
@@ -50,16 +51,18 @@ const ConsumerMember* present_member(const ConsumerGroup& group, const Heartbeat
 }
 
 Found find_member(const ConsumerGroup& group, const Heartbeat& heartbeat, bool classic,
-                  const std::optional<PartitionList>& owned) {
+                  const std::optional<api::PartitionList>& owned) {
   bool joins = heartbeat.member_epoch == 0;
   const ConsumerMember* member = present_member(group, heartbeat);
-  if (member == nullptr) return {joins ? Refusal::none : Refusal::unknown_member, nullptr};
+  if (member == nullptr)
+    return {joins ? api::Refusal::none : api::Refusal::unknown_member, nullptr};
   if (member->id != heartbeat.member_id) {
-    if (!joins) return {Refusal::fenced_instance, nullptr};
+    if (!joins) return {api::Refusal::fenced_instance, nullptr};
     bool taken = !classic && !member->classic && !member->away();
-    return {taken ? Refusal::unreleased_instance : Refusal::none, member};
+    return {taken ? api::Refusal::unreleased_instance : api::Refusal::none, member};
   }
-  Refusal refusal = classic ? Refusal::none : check_epoch(*member, heartbeat.member_epoch, owned);
+  api::Refusal refusal =
+      classic ? api::Refusal::none : check_epoch(*member, heartbeat.member_epoch, owned);
   return {refusal, member};
 }
 
@@ -108,9 +111,9 @@ Updated update_member(ConsumerMember& member, const Heartbeat& heartbeat) {
   return updated;
 }
 
-/// Nothing is said but "I live", and the group wants nothing of the member.
-bool is_plain(const ConsumerGroup& group, const ConsumerMember& member,
-              const Heartbeat& heartbeat) {
+/// Whether the heartbeat is only a sign of life, and the group has nothing new for the member.
+bool is_keepalive(const ConsumerGroup& group, const ConsumerMember& member,
+                  const Heartbeat& heartbeat) {
   return !heartbeat.topics && !heartbeat.regex && !heartbeat.assignor && !heartbeat.rack_id &&
          !member.classic && member.id == heartbeat.member_id &&
          heartbeat.member_epoch == member.epoch && member.state == MemberState::stable &&
@@ -123,15 +126,15 @@ bool is_plain(const ConsumerGroup& group, const ConsumerMember& member,
 
 }  // namespace
 
-HeartbeatEffect judge(const ConsumerGroup& group, const Heartbeat& heartbeat,
-                      const ClassicMemberPart* classic, const TopicNameOf& name_of) {
-  std::optional<PartitionList> owned = owned_of(heartbeat);
+HeartbeatEffect effect_of_heartbeat(const ConsumerGroup& group, const Heartbeat& heartbeat,
+                                    const ClassicMemberPart* classic, const TopicNameOf& name_of) {
+  std::optional<api::PartitionList> owned = owned_of(heartbeat);
   Found found = find_member(group, heartbeat, classic != nullptr, owned);
-  if (found.refusal != Refusal::none) return refused(found.refusal);
+  if (found.refusal != api::Refusal::none) return refused(found.refusal);
   bool is_new = found.member == nullptr;
   if (is_new && group.members().size() >= static_cast<std::size_t>(heartbeat.members_max))
-    return refused(Refusal::group_full);
-  if (!is_new && classic == nullptr && is_plain(group, *found.member, heartbeat)) return {};
+    return refused(api::Refusal::group_full);
+  if (!is_new && classic == nullptr && is_keepalive(group, *found.member, heartbeat)) return {};
 
   HeartbeatEffect effect;
   ConsumerMember member = is_new ? ConsumerMember() : *found.member;
@@ -147,7 +150,7 @@ HeartbeatEffect judge(const ConsumerGroup& group, const Heartbeat& heartbeat,
   if (member.away()) member.epoch = 0;
   member.id = heartbeat.member_id;
   Updated updated = update_member(member, heartbeat);
-  // A join of the classic protocol is worth an entry in any case, and so is its end.
+  // A classic join is always logged, and so is a member's change to the consumer protocol.
   if (classic != nullptr || member.classic) updated.anything = true;
   member.classic.reset();
   if (classic != nullptr) member.classic = *classic;
@@ -166,31 +169,31 @@ Position sign_for_join(const ConsumerGroup* group, const Heartbeat& join) {
 ClaimedConsumer find_claimed(const ConsumerGroup& group, std::string_view id,
                              const std::optional<std::string>& instance) {
   const ConsumerMember* member = instance ? group.find_static(*instance) : group.find(id);
-  if (member == nullptr) return {Refusal::unknown_member, nullptr};
-  if (instance && !id.empty() && member->id != id) return {Refusal::fenced_instance, nullptr};
-  return {Refusal::none, member};
+  if (member == nullptr) return {api::Refusal::unknown_member, nullptr};
+  if (instance && !id.empty() && member->id != id) return {api::Refusal::fenced_instance, nullptr};
+  return {api::Refusal::none, member};
 }
 
-Refusal check_classic_member(const ConsumerGroup& group, const ClaimedConsumer& claimed,
-                             std::int32_t generation, bool syncs) {
-  if (claimed.refusal != Refusal::none) return claimed.refusal;
+api::Refusal check_classic_member(const ConsumerGroup& group, const ClaimedConsumer& claimed,
+                                  std::int32_t generation, bool syncs) {
+  if (claimed.refusal != api::Refusal::none) return claimed.refusal;
   const ConsumerMember& member = *claimed.member;
-  if (!member.classic) return Refusal::unknown_member;
-  if (member.epoch != generation) return Refusal::illegal_generation;
+  if (!member.classic) return api::Refusal::unknown_member;
+  if (member.epoch != generation) return api::Refusal::illegal_generation;
   bool behind = member.epoch < group.target_epoch();
   if (syncs)
-    return behind && member.state != MemberState::unrevoked ? Refusal::rebalance_in_progress
-                                                            : Refusal::none;
+    return behind && member.state != MemberState::unrevoked ? api::Refusal::rebalance_in_progress
+                                                            : api::Refusal::none;
   bool released = member.state == MemberState::unreleased &&
-                  std::ranges::any_of(member.target, [&](const PartitionRef& at) {
+                  std::ranges::any_of(member.target, [&](const api::PartitionRef& at) {
                     return find_held(member.assigned, at) == nullptr && !group.held(at);
                   });
   return behind || released || member.state == MemberState::unrevoked
-             ? Refusal::rebalance_in_progress
-             : Refusal::none;
+             ? api::Refusal::rebalance_in_progress
+             : api::Refusal::none;
 }
 
-bool advance(const ConsumerGroup& group, ConsumerMember& member, const PartitionList* owned,
+bool advance(const ConsumerGroup& group, ConsumerMember& member, const api::PartitionList* owned,
              bool subscription_changed, const TopicNameOf& name_of) {
   ReconcileInput input;
   input.target_epoch = group.target_epoch();
@@ -200,7 +203,7 @@ bool advance(const ConsumerGroup& group, ConsumerMember& member, const Partition
     std::string_view name = name_of(id);
     return !name.empty() && group.subscribes(member, name);
   };
-  input.held = [&](const PartitionRef& at) { return group.held(at); };
+  input.held = [&](const api::PartitionRef& at) { return group.held(at); };
   std::optional<MemberStep> step = reconcile(member, input);
   if (!step) return false;
   member.previous_epoch = member.epoch;
@@ -211,20 +214,21 @@ bool advance(const ConsumerGroup& group, ConsumerMember& member, const Partition
   return true;
 }
 
-Refusal check_member_epoch(const ConsumerGroup& group, std::string_view id,
-                           const std::optional<std::string>& instance, std::int32_t epoch,
-                           const PartitionRef* committed) {
+api::Refusal check_member_epoch(const ConsumerGroup& group, std::string_view id,
+                                const std::optional<std::string>& instance, std::int32_t epoch,
+                                const api::PartitionRef* committed) {
   const ConsumerMember* member = group.find(id);
   if (member == nullptr) {
     bool fenced = instance && group.find_static(*instance) != nullptr;
-    return fenced ? Refusal::fenced_instance : Refusal::unknown_member;
+    return fenced ? api::Refusal::fenced_instance : api::Refusal::unknown_member;
   }
-  if (epoch == member->epoch) return Refusal::none;
-  Refusal stale = member->classic ? Refusal::illegal_generation : Refusal::stale_member_epoch;
+  if (epoch == member->epoch) return api::Refusal::none;
+  api::Refusal stale =
+      member->classic ? api::Refusal::illegal_generation : api::Refusal::stale_member_epoch;
   if (committed == nullptr || epoch > member->epoch) return stale;
   const HeldPartition* held = find_held(member->assigned, *committed);
   if (held == nullptr) held = find_held(member->revoking, *committed);
-  return held != nullptr && epoch >= held->epoch ? Refusal::none : stale;
+  return held != nullptr && epoch >= held->epoch ? api::Refusal::none : stale;
 }
 
 }  // namespace weir::state

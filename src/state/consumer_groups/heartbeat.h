@@ -1,8 +1,10 @@
-// judge: what a heartbeat or a join is worth to a group, before anything is changed.
+// Computes what a heartbeat or a join would do to a group, without changing anything.
 //
 // The same pure function answers the broker that received the heartbeat (is there anything to
 // write at all?) and the fold (what is written), so that a steady group costs no log entry and the
 // fold has the last word. Rules of Apache Kafka 4.4 (KIP-848; epoch 0 may always rejoin).
+//
+// Tests: consumer_groups_test.cc and random_groups_test.cc.
 #pragma once
 
 #include <functional>
@@ -10,8 +12,8 @@
 #include <string>
 #include <string_view>
 
+#include "api/refusal.h"
 #include "state/consumer_groups/consumer_group.h"
-#include "state/refusal.h"
 
 namespace weir::state {
 
@@ -19,50 +21,51 @@ namespace command {
 struct ConsumerGroupHeartbeat;
 }
 
-/// Name of a topic, empty for an unknown id.
+/// Looks up the name of a topic, which is empty for an unknown id.
 using TopicNameOf = std::function<std::string_view(const TopicId&)>;
 
 struct HeartbeatEffect {
-  Refusal refusal = Refusal::none;
-  /// Nothing: the group stays as it is.
+  api::Refusal refusal = api::Refusal::none;
+  /// The member as the heartbeat leaves it; absent if the group does not change.
   std::optional<ConsumerMember> member;
-  /// Id of the static member whose place it takes; empty: nobody's.
+  /// The id of the static member that is replaced; empty if none is.
   std::string replaces;
-  /// The group epoch rises.
+  /// Whether the group epoch rises.
   bool bumps = false;
 };
 
-/// `classic`: it is a JoinGroup of the classic protocol; null for a member of the consumer
-/// protocol.
-HeartbeatEffect judge(const ConsumerGroup& group, const command::ConsumerGroupHeartbeat& heartbeat,
-                      const ClassicMemberPart* classic, const TopicNameOf& name_of);
+/// Computes what the heartbeat would change. `classic` is set if it stands for a JoinGroup of the
+/// classic protocol, and null otherwise.
+HeartbeatEffect effect_of_heartbeat(const ConsumerGroup& group,
+                                    const command::ConsumerGroupHeartbeat& heartbeat,
+                                    const ClassicMemberPart* classic, const TopicNameOf& name_of);
 
-/// Position of the last sign of life of the member that a join is of, which its guard is about; 0:
-/// there is no such member.
+/// Returns the guard of a join: the position of its member's last sign of life, or 0 if the member
+/// is unknown.
 Position sign_for_join(const ConsumerGroup* group, const command::ConsumerGroupHeartbeat& join);
 
-/// The member that a request is from, or why it is none. `id` may be empty where an instance is
-/// given.
+/// The member that sent a request, or the reason to refuse it. A request that gives an instance id
+/// may leave the member id empty.
 struct ClaimedConsumer {
-  Refusal refusal = Refusal::none;
+  api::Refusal refusal = api::Refusal::none;
   const ConsumerMember* member = nullptr;
 };
 ClaimedConsumer find_claimed(const ConsumerGroup& group, std::string_view id,
                              const std::optional<std::string>& instance);
 
-/// What a Heartbeat (`syncs`: a SyncGroup) of a member of the classic protocol is told: that it has
-/// to join again as long as the group has more for it than it knows.
-Refusal check_classic_member(const ConsumerGroup& group, const ClaimedConsumer& claimed,
-                             std::int32_t generation, bool syncs);
+/// Returns the answer to a classic member's Heartbeat, or with `syncs` to its SyncGroup. The member
+/// is told to join again while the group has a newer assignment for it.
+api::Refusal check_classic_member(const ConsumerGroup& group, const ClaimedConsumer& claimed,
+                                  std::int32_t generation, bool syncs);
 
 /// Moves `member` one step towards its target. True if that changed it.
-bool advance(const ConsumerGroup& group, ConsumerMember& member, const PartitionList* owned,
+bool advance(const ConsumerGroup& group, ConsumerMember& member, const api::PartitionList* owned,
              bool subscription_changed, const TopicNameOf& name_of);
 
-/// Whether this commit or fetch of offsets by a member may go on. A partition is given for commits:
-/// then an epoch since which the member has held it will do.
-Refusal check_member_epoch(const ConsumerGroup& group, std::string_view id,
-                           const std::optional<std::string>& instance, std::int32_t epoch,
-                           const PartitionRef* committed);
+/// Checks that a member may commit or fetch offsets at this epoch. A commit names its partition,
+/// and is then accepted at any epoch since the member was given that partition.
+api::Refusal check_member_epoch(const ConsumerGroup& group, std::string_view id,
+                                const std::optional<std::string>& instance, std::int32_t epoch,
+                                const api::PartitionRef* committed);
 
 }  // namespace weir::state

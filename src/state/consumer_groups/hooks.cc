@@ -30,7 +30,7 @@ bool has_common_protocol(const ConsumerGroup& group, const command::JoinGroup& j
   });
 }
 
-/// Partitions by name as the rest of the state has them; what does not exist is left out.
+/// Translates topic names into ids, leaving out what does not exist.
 std::vector<command::ConsumerGroupHeartbeat::OwnedPartitions> owned_of(
     const Tables& tables, const NamedPartitions& named) {
   std::vector<command::ConsumerGroupHeartbeat::OwnedPartitions> owned;
@@ -54,16 +54,16 @@ bool within_limits(const command::JoinGroup& join) {
          (!join.instance_id || join.instance_id->size() <= kGroupTextBytesMax);
 }
 
-/// Topics that may be kept; others would not fit into the state.
+/// Whether the subscription parsed and is within the limits of the state.
 bool is_subscription(const std::optional<EmbeddedSubscription>& subscription) {
-  return subscription && subscription->topics.size() <= kTopicsPerConsumerMax &&
+  return subscription && subscription->topics.size() <= api::kTopicsPerConsumerMax &&
          (!subscription->rack || subscription->rack->size() <= kGroupTextBytesMax) &&
          std::ranges::all_of(subscription->topics, [](const std::string& topic) {
-           return topic.size() <= kTopicNameBytesMax;
+           return topic.size() <= api::kTopicNameBytesMax;
          });
 }
 
-/// A join in the words of the consumer protocol.
+/// Translates a classic join into a heartbeat of the consumer protocol.
 command::ConsumerGroupHeartbeat heartbeat_of(const FoldContext& context,
                                              const command::JoinGroup& join,
                                              const EmbeddedSubscription& subscription) {
@@ -90,79 +90,85 @@ void join_consumer_group(FoldContext& context, Slot slot, const command::JoinGro
   const ConsumerGroup& group = consumer_of(context, slot);
   if (command.protocols.empty() || command.protocol_type != "consumer" ||
       !has_common_protocol(group, command))
-    return verdict.refuse(Refusal::inconsistent_protocol);
+    return verdict.refuse(api::Refusal::inconsistent_protocol);
   if ((command.member_id.empty() && command.new_member_id.empty()) || !within_limits(command))
-    return verdict.refuse(Refusal::malformed);
+    return verdict.refuse(api::Refusal::malformed);
+  if (context.level >= kLevel2 &&
+      find_claimed(group, command.member_id, command.instance_id).refusal ==
+          api::Refusal::fenced_instance)
+    return verdict.refuse(api::Refusal::fenced_instance);
   if (command.require_known_member && command.member_id.empty() && !command.instance_id)
-    return verdict.item(Refusal::none, join_value(JoinResult::member_id_required, 0));
+    return verdict.item(api::Refusal::none, join_value(JoinResult::member_id_required, 0));
   std::optional<EmbeddedSubscription> subscription =
       parse_subscription(command.protocols.front().metadata);
-  if (!is_subscription(subscription)) return verdict.refuse(Refusal::inconsistent_protocol);
+  if (!is_subscription(subscription)) return verdict.refuse(api::Refusal::inconsistent_protocol);
   ClassicMemberPart classic;
   for (const auto& protocol : command.protocols)
     classic.offers.push_back({protocol.name, protocol.metadata});
-  HeartbeatEffect effect = judge(group, heartbeat_of(context, command, *subscription), &classic,
-                                 topic_names(context.tables));
-  if (effect.refusal == Refusal::none && !fits(context, group, effect))
-    effect.refusal = Refusal::limit_reached;
-  if (effect.refusal != Refusal::none) return verdict.refuse(effect.refusal);
+  HeartbeatEffect effect = effect_of_heartbeat(group, heartbeat_of(context, command, *subscription),
+                                               &classic, topic_names(context.tables));
+  if (effect.refusal == api::Refusal::none && !fits(context, group, effect))
+    effect.refusal = api::Refusal::limit_reached;
+  if (effect.refusal != api::Refusal::none) return verdict.refuse(effect.refusal);
   std::int32_t epoch = effect.member->epoch;
   apply_effect(context, slot, std::move(effect));
-  verdict.item(Refusal::none, join_value(JoinResult::current, epoch));
+  verdict.item(api::Refusal::none, join_value(JoinResult::current, epoch));
 }
 
 void sync_consumer_group(FoldContext& context, Slot slot, const command::SyncGroup& command,
                          Verdict& verdict) {
   const ConsumerGroup& group = consumer_of(context, slot);
   ClaimedConsumer claimed = find_claimed(group, command.member_id, command.instance_id);
-  Refusal refusal = check_classic_member(group, claimed, command.generation, true);
-  if (refusal == Refusal::none && command.protocol_type && *command.protocol_type != "consumer")
-    refusal = Refusal::inconsistent_protocol;
-  if (refusal != Refusal::none) return verdict.refuse(refusal);
-  sign_consumer(context, slot, claimed.member->id);
-  verdict.item(Refusal::none);
+  api::Refusal refusal = check_classic_member(group, claimed, command.generation, true);
+  if (refusal == api::Refusal::none && command.protocol_type &&
+      *command.protocol_type != "consumer")
+    refusal = api::Refusal::inconsistent_protocol;
+  if (refusal != api::Refusal::none) return verdict.refuse(refusal);
+  set_consumer_last_sign(context, slot, claimed.member->id);
+  verdict.item(api::Refusal::none);
 }
 
-Refusal leave_consumer_group(FoldContext& context, Slot slot, std::string_view member,
-                             const std::optional<std::string>& instance) {
+api::Refusal leave_consumer_group(FoldContext& context, Slot slot, std::string_view member,
+                                  const std::optional<std::string>& instance) {
   ClaimedConsumer claimed = find_claimed(consumer_of(context, slot), member, instance);
-  if (claimed.refusal != Refusal::none) return claimed.refusal;
+  if (claimed.refusal != api::Refusal::none) return claimed.refusal;
   drop_consumer(context, slot, std::string(claimed.member->id));
-  return Refusal::none;
+  return api::Refusal::none;
 }
 
-Refusal expire_consumer_member(FoldContext& context, Slot slot, std::string_view id,
-                               Position last_sign) {
+api::Refusal expire_consumer_member(FoldContext& context, Slot slot, std::string_view id,
+                                    Position last_sign) {
   const ConsumerMember* member = consumer_of(context, slot).find(id);
-  if (member == nullptr) return Refusal::not_found;
-  if (member->last_sign != last_sign) return Refusal::guard_mismatch;
+  if (member == nullptr) return api::Refusal::not_found;
+  if (member->last_sign != last_sign) return api::Refusal::guard_mismatch;
   drop_consumer(context, slot, std::string(id));
-  return Refusal::none;
+  return api::Refusal::none;
 }
 
 void vouch_consumer_member(FoldContext& context, Slot slot, std::string_view member) {
-  if (consumer_of(context, slot).find(member) != nullptr) sign_consumer(context, slot, member);
+  if (consumer_of(context, slot).find(member) != nullptr)
+    set_consumer_last_sign(context, slot, member);
 }
 
-Refusal check_consumer_commit(FoldContext& context, Slot slot, const CommitClaim& claim,
-                              const PartitionRef& at) {
+api::Refusal check_consumer_commit(FoldContext& context, Slot slot, const CommitClaim& claim,
+                                   const api::PartitionRef& at) {
   const ConsumerGroup& group = consumer_of(context, slot);
   // Admin tools commit for a group that nobody works in.
-  if (claim.epoch < 0 && group.members().empty()) return Refusal::none;
-  Refusal refusal = check_member_epoch(group, claim.member, claim.instance, claim.epoch, &at);
+  if (claim.epoch < 0 && group.members().empty()) return api::Refusal::none;
+  api::Refusal refusal = check_member_epoch(group, claim.member, claim.instance, claim.epoch, &at);
   const ConsumerMember* member = group.find(claim.member);
-  if (refusal == Refusal::none && member != nullptr && member->last_sign != context.position())
-    sign_consumer(context, slot, claim.member);
+  if (refusal == api::Refusal::none && member != nullptr && member->last_sign != context.position())
+    set_consumer_last_sign(context, slot, claim.member);
   return refusal;
 }
 
-Refusal check_consumer_fetch(const Group& group, std::string_view member, std::int32_t epoch) {
-  // Whoever does not say who it is may look.
-  if (member.empty() && epoch < 0) return Refusal::none;
+api::Refusal check_consumer_fetch(const Group& group, std::string_view member, std::int32_t epoch) {
+  // A request that names no member may always fetch.
+  if (member.empty() && epoch < 0) return api::Refusal::none;
   return check_member_epoch(*group.consumer(), member, std::nullopt, epoch, nullptr);
 }
 
-bool consumer_group_reads(const Tables& tables, const Group& group, const PartitionRef& at) {
+bool consumer_group_reads(const Tables& tables, const Group& group, const api::PartitionRef& at) {
   const Topic* topic = tables.topics.find(at.topic);
   return topic != nullptr && group.consumer()->subscribes(topic->info().name);
 }

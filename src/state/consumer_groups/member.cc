@@ -5,7 +5,7 @@ namespace {
 
 constexpr UnitKind kKind = UnitKind::consumer_member;
 
-/// Tells "not there" from "empty".
+/// Hashes an absent text differently from an empty one.
 void add(HashWords& words, const std::optional<std::string>& text) {
   words.add(std::uint64_t{text.has_value()}).add(std::string_view(text ? *text : ""));
 }
@@ -24,7 +24,7 @@ Hash128 hash_of(const std::optional<ClassicMemberPart>& classic) {
 }  // namespace
 
 std::size_t bytes_of(const ConsumerMember& member) {
-  // Nodes of the indexes, and a place in the set of what is held for each partition.
+  // The additions account for index nodes, and for each partition's entry in the held set.
   constexpr std::size_t kMemberBytes = sizeof(ConsumerMember) + 160;
   constexpr std::size_t kHeldBytes = sizeof(HeldPartition) + 48;
   std::size_t bytes = kMemberBytes + 2 * member.id.size() + member.regex.size();
@@ -35,7 +35,7 @@ std::size_t bytes_of(const ConsumerMember& member) {
     for (const ClassicOffer& offer : member.classic->offers)
       bytes += sizeof(ClassicOffer) + offer.name.size() + offer.metadata.size();
   bytes += (member.assigned.size() + member.revoking.size()) * kHeldBytes;
-  return bytes + member.target.size() * sizeof(PartitionRef);
+  return bytes + member.target.size() * sizeof(api::PartitionRef);
 }
 
 Hash128 hash_of(const ConsumerMember& member) {

@@ -14,19 +14,20 @@ namespace {
 
 /// What the member offered for the group's protocol; its first offer before one was chosen.
 const SharedBytes* metadata_of(const GroupMemberValues& member, const std::string& protocol) {
-  for (const OfferedProtocol& offer : member.protocols)
+  for (const api::OfferedProtocol& offer : member.protocols)
     if (offer.name == protocol) return &offer.metadata;
   return member.protocols.empty() ? nullptr : &member.protocols.front().metadata;
 }
 
-/// Of a member of the classic group, or nothing if it does not speak the embedded protocol.
+/// Converts a member of a classic group; returns nothing if it does not speak the embedded
+/// protocol.
 std::optional<ConsumerMember> converted(const FoldContext& context, const Group& group,
                                         const GroupMember& member) {
   const SharedBytes* metadata = metadata_of(member.values(), group->protocol_name);
   if (metadata == nullptr) return std::nullopt;
   std::optional<EmbeddedSubscription> subscription = parse_subscription(*metadata);
   std::optional<NamedPartitions> assignment = parse_assignment(member->assignment);
-  if (!subscription || !assignment || subscription->topics.size() > kTopicsPerConsumerMax)
+  if (!subscription || !assignment || subscription->topics.size() > api::kTopicsPerConsumerMax)
     return std::nullopt;
   ConsumerMember out;
   out.id = member->id;
@@ -41,7 +42,7 @@ std::optional<ConsumerMember> converted(const FoldContext& context, const Group&
   out.topics.erase(rest.begin(), rest.end());
   out.session_timeout_ms = member->session_timeout_ms;
   out.classic = ClassicMemberPart();
-  for (const OfferedProtocol& offer : member->protocols)
+  for (const api::OfferedProtocol& offer : member->protocols)
     out.classic->offers.push_back({offer.name, offer.metadata});
   out.epoch = group->generation;
   out.previous_epoch = group->generation;
@@ -74,7 +75,7 @@ SharedBytes encode_held(const ConsumerMember& member, const TopicNameOf& name_of
   return encode_assignment(version, named);
 }
 
-/// The protocol that every member offers and that comes first with the first of them.
+/// Returns the first member's most preferred protocol among those that every member offers.
 std::string common_protocol(const ConsumerGroup& group) {
   const auto& first = group.members().begin()->second.classic->offers;
   for (const ClassicOffer& offer : first) {
@@ -104,27 +105,32 @@ GroupMemberValues classic_values(const FoldContext& context, const ConsumerMembe
 
 }  // namespace
 
-SharedBytes classic_assignment(const Catalog& topics, const ConsumerMember& member) {
+SharedBytes classic_assignment(const api::Catalog& topics, const ConsumerMember& member) {
   return encode_held(member, [&](const TopicId& id) -> std::string_view {
-    const TopicInfo* topic = topics.topic(id);
+    const api::TopicInfo* topic = topics.topic(id);
     return topic == nullptr ? std::string_view() : std::string_view(topic->name);
   });
 }
 
-Refusal upgrade_group(FoldContext& context, Slot slot) {
+api::Refusal upgrade_group(FoldContext& context, Slot slot) {
   GroupTable& groups = context.tables.groups;
   const Group& group = groups.group(slot);
   auto consumer = std::make_unique<ConsumerGroup>();
   consumer->set_epoch(group->generation);
   consumer->set_target_epoch(group->generation);
-  for (Slot at : group.members) {
+  std::vector<Slot> members = group.members;
+  // The list has another order in a state that was loaded.
+  if (context.level >= kLevel2)
+    std::ranges::sort(members, {},
+                      [&](Slot at) -> std::string_view { return groups.member(at)->id; });
+  for (Slot at : members) {
     if (groups.member(at).pending()) continue;
     std::optional<ConsumerMember> member = converted(context, group, groups.member(at));
-    if (!member) return Refusal::group_exists;
+    if (!member) return api::Refusal::group_exists;
     // Client-side assignors may have given one partition to two; the first one keeps it.
-    for (const PartitionRef& held : member->target)
+    for (const api::PartitionRef& held : member->target)
       if (!consumer->held(held)) member->assigned.push_back({held, group->generation});
-    if (!consumer->put(std::move(*member))) return Refusal::group_exists;
+    if (!consumer->put(std::move(*member))) return api::Refusal::group_exists;
   }
   groups.drop_classic_members(context.ledger(), slot);
   groups.edit(context.ledger(), slot, [](GroupValues& values) {
@@ -132,28 +138,29 @@ Refusal upgrade_group(FoldContext& context, Slot slot) {
     fresh.id = values.id;
     values = std::move(fresh);
   });
-  groups.set_kind(context.ledger(), slot, GroupKind::consumer);
+  groups.set_kind(context.ledger(), slot, api::GroupKind::consumer);
   groups.edit_consumer(context.ledger(), slot,
                        [&](ConsumerGroup& inside) { inside = std::move(*consumer); });
-  return Refusal::none;
+  return api::Refusal::none;
 }
 
 void fold(FoldContext& context, const command::DowngradeConsumerGroup& command, Verdict& verdict) {
   GroupTable& groups = context.tables.groups;
   Slot slot = groups.find_slot(command.group_id);
-  if (slot == kNoSlot || groups.group(slot)->kind != GroupKind::consumer)
-    return verdict.refuse(Refusal::group_not_found);
+  if (slot == kNoSlot || groups.group(slot)->kind != api::GroupKind::consumer)
+    return verdict.refuse(api::Refusal::group_not_found);
   const ConsumerGroup& group = *groups.group(slot).consumer();
   if (group.epoch() != command.group_epoch || !group.all_classic())
-    return verdict.refuse(Refusal::guard_mismatch);
+    return verdict.refuse(api::Refusal::guard_mismatch);
   std::vector<std::pair<GroupMemberValues, Position>> members;
   for (const auto& [id, member] : group.members())
     members.emplace_back(classic_values(context, member), member.last_sign);
   std::string protocol = common_protocol(group);
-  // What members know; the group epoch has risen since, when the last one left.
+  // Members know the target epoch. The group epoch rose beyond it when the last member of the
+  // consumer protocol left.
   std::int32_t generation = group.target_epoch();
   groups.edit_consumer(context.ledger(), slot, [](ConsumerGroup& inside) { inside = {}; });
-  groups.set_kind(context.ledger(), slot, GroupKind::classic);
+  groups.set_kind(context.ledger(), slot, api::GroupKind::classic);
   groups.edit(context.ledger(), slot, [&](GroupValues& values) {
     values.generation = generation;
     values.phase = GroupPhase::stable;
@@ -165,7 +172,7 @@ void fold(FoldContext& context, const command::DowngradeConsumerGroup& command, 
   for (auto& [values, sign] : members)
     groups.add_member(context.ledger(), slot, std::move(values), sign);
   rebalance(context, slot);
-  verdict.item(Refusal::none, generation);
+  verdict.item(api::Refusal::none, generation);
 }
 
 }  // namespace weir::state

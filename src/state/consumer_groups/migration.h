@@ -1,4 +1,6 @@
 // What members of the classic protocol in a consumer group are given; for the engine.
+//
+// Tests: snapshot/loader_test.cc and consumer_groups_golden_test.cc.
 #pragma once
 
 #include "base/bytes.h"
@@ -6,7 +8,7 @@
 
 namespace weir::state {
 
-/// What the member holds, as a SyncGroup answers it.
-SharedBytes classic_assignment(const Catalog& topics, const ConsumerMember& member);
+/// Encodes the member's partitions for the answer to a SyncGroup.
+SharedBytes classic_assignment(const api::Catalog& topics, const ConsumerMember& member);
 
 }  // namespace weir::state

@@ -1,4 +1,6 @@
 // What the folds of consumer groups share. Private to this layer.
+//
+// Tests: consumer_groups_test.cc and random_groups_test.cc.
 #pragma once
 
 #include "state/consumer_groups/heartbeat.h"
@@ -7,21 +9,21 @@
 
 namespace weir::state {
 
-/// Valid as long as the tables are not changed.
+/// Returns a look-up of topic names that is valid until the tables change.
 TopicNameOf topic_names(const Tables& tables);
 
-/// Whether the limits of the state leave room for it.
+/// Whether the limits of the state leave room for the effect of a heartbeat.
 bool fits(const FoldContext& context, const ConsumerGroup& group, const HeartbeatEffect& effect);
-/// Puts what `judge` said into the group. `member` is the id of whom it is about.
+/// Writes the effect, which must have a member, into the group.
 void apply_effect(FoldContext& context, Slot group, HeartbeatEffect effect);
 /// Takes the member out: the group needs a new assignment for the others.
 void drop_consumer(FoldContext& context, Slot group, const std::string& id);
-/// The member is alive at the entry's position.
-void sign_consumer(FoldContext& context, Slot group, std::string_view id);
+/// Records a sign of life of the member at the entry's position.
+void set_consumer_last_sign(FoldContext& context, Slot group, std::string_view id);
 
 /// Turns a classic group of consumers, which has members, into one of the consumer protocol: their
 /// generation becomes the epoch, their assignments what they hold. Refused where a member does not
 /// speak the embedded protocol.
-Refusal upgrade_group(FoldContext& context, Slot group);
+api::Refusal upgrade_group(FoldContext& context, Slot group);
 
 }  // namespace weir::state

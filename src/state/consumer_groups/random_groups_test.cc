@@ -20,7 +20,7 @@ using testing::kPartitions;
 
 /// Empty if nobody shares a partition and all epochs are possible.
 std::string problem(const ConsumerGroup::Members& members, std::int32_t target_epoch) {
-  std::set<PartitionRef> held;
+  std::set<api::PartitionRef> held;
   for (const auto& [id, member] : members) {
     for (const HeldList* list : {&member.assigned, &member.revoking})
       for (const HeldPartition& one : *list)
@@ -83,10 +83,10 @@ TEST(RandomGroups, converge_once_members_do_as_they_are_told) {
   while (next < kPartitions)
     for (auto& [id, partitions] : targets)
       if (next < kPartitions) partitions.push_back(next++);
-  ASSERT_EQ(test.assign(targets), Refusal::none);
+  ASSERT_EQ(test.assign(targets), api::Refusal::none);
   for (int round = 0; round < 3; ++round)
     for (const auto& [id, partitions] : targets) {
-      ASSERT_EQ(test.beat(id, test.assigned(id)), Refusal::none);
+      ASSERT_EQ(test.beat(id, test.assigned(id)), api::Refusal::none);
     }
   EXPECT_EQ(test.group().state(), ConsumerGroupState::stable);
   for (const auto& [id, partitions] : targets) EXPECT_EQ(test.assigned(id), partitions);

@@ -3,11 +3,11 @@
 namespace weir::state {
 namespace {
 
-bool owns_any(const HeldList& held, const PartitionList* owned) {
+bool owns_any(const HeldList& held, const api::PartitionList* owned) {
   return owned == nullptr || any_held(*owned, held);
 }
 
-/// The way from what is assigned to the target, as far as it can be gone now.
+/// Moves the member as far towards its target as is possible now.
 MemberStep towards_target(const ConsumerMember& member, const ReconcileInput& input) {
   MemberStep step{.epoch = input.target_epoch, .assigned = {}, .revoking = {}};
   for (const HeldPartition& held : member.assigned) {
@@ -21,7 +21,7 @@ MemberStep towards_target(const ConsumerMember& member, const ReconcileInput& in
   }
   // What the member itself was giving up is its own again.
   HeldList fresh;
-  for (const PartitionRef& at : member.target) {
+  for (const api::PartitionRef& at : member.target) {
     if (find_held(member.assigned, at) != nullptr || !input.subscribed(at.topic)) continue;
     if (input.held(at) && find_held(member.revoking, at) == nullptr)
       step.state = MemberState::unreleased;
@@ -33,7 +33,7 @@ MemberStep towards_target(const ConsumerMember& member, const ReconcileInput& in
   return step;
 }
 
-/// The target has not changed, the subscription has: what it no longer covers goes at once.
+/// Revokes at once what a changed subscription no longer covers, without waiting for a new target.
 std::optional<MemberStep> drop_unsubscribed(const ConsumerMember& member,
                                             const ReconcileInput& input) {
   MemberStep step{.epoch = member.epoch, .state = member.state, .assigned = {}, .revoking = {}};

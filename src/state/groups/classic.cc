@@ -3,35 +3,15 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <utility>
+
+#include "state/consumer_groups/embedded.h"
 
 namespace weir::state {
 namespace {
 
-/// Metadata of Kafka's consumers: version, then the names of topics (ConsumerProtocolSubscription).
-/// Nothing if it is something else.
-bool add_topics(Bytes metadata, std::set<std::string, std::less<>>& topics) {
-  std::size_t at = 2;
-  const auto number = [&](std::size_t bytes) -> std::int64_t {
-    if (metadata.size() < at + bytes) return -1;
-    std::int64_t value = 0;
-    for (std::size_t i = 0; i < bytes; ++i)
-      value = value << 8 | std::to_integer<std::int64_t>(metadata[at + i]);
-    at += bytes;
-    return value;
-  };
-  const std::int64_t count = number(4);
-  if (count < 0 || static_cast<std::uint64_t>(count) > metadata.size() / 2) return false;
-  for (std::int64_t i = 0; i < count; ++i) {
-    const std::int64_t size = number(2);
-    if (size < 0 || metadata.size() - at < static_cast<std::uint64_t>(size)) return false;
-    topics.emplace(as_text(metadata.subspan(at, static_cast<std::size_t>(size))));
-    at += static_cast<std::size_t>(size);
-  }
-  return true;
-}
-
-/// The smallest id among the members that have joined (or among all, but for pending ones). The
-/// order of a group's list is not the same everywhere.
+/// Returns the smallest id among the members that are not pending, or only among those that have
+/// joined. The order of a group's list is not the same on every broker.
 std::string first_member(const GroupTable& groups, const Group& unit, bool only_joined) {
   std::string_view first;
   for (Slot slot : unit.members) {
@@ -88,7 +68,8 @@ void complete_join(FoldContext& context, Slot group) {
     if (!member.joined() && !member.pending() && !member->instance) drop_member(context, slot);
   }
   if (unit.counts.members > 0 && unit.counts.joined == 0) {
-    // Only static members that are away: their sessions decide.
+    // Only absent static members remain. The group waits until they return or their sessions
+    // expire.
     groups.edit(ledger, group, [&](GroupValues& values) {
       values.phase_since = context.position();
       values.initial_delay_ms = 0;
@@ -110,7 +91,7 @@ void complete_join(FoldContext& context, Slot group) {
   });
   for (Slot slot : std::vector<Slot>(unit.members)) {
     if (groups.member(slot).pending()) continue;
-    if (groups.member(slot).joined()) groups.sign(ledger, slot, context.position());
+    if (groups.member(slot).joined()) groups.set_last_sign(ledger, slot, context.position());
     groups.set_progress(ledger, slot, false, false);
   }
 }
@@ -125,7 +106,7 @@ void drop_member(FoldContext& context, Slot member) {
   groups.edit(context.ledger(), group, [&](GroupValues& values) { values.leader = id; });
 }
 
-void after_loss(FoldContext& context, Slot group) {
+void rebalance_after_removal(FoldContext& context, Slot group) {
   switch (context.tables.groups.group(group)->phase) {
     case GroupPhase::empty: return;
     case GroupPhase::preparing: return maybe_complete_join(context, group);
@@ -135,27 +116,29 @@ void after_loss(FoldContext& context, Slot group) {
 }
 
 ClaimedMember find_claimed(const GroupTable& groups, const MemberClaim& claim) {
-  if (claim.group == kNoSlot) return {Refusal::unknown_member, kNoSlot};
+  if (claim.group == kNoSlot) return {api::Refusal::unknown_member, kNoSlot};
   if (claim.instance) {
     const Slot slot = groups.find_instance(claim.group, *claim.instance);
-    if (slot == kNoSlot) return {Refusal::unknown_member, kNoSlot};
-    if (groups.member(slot)->id != claim.id) return {Refusal::fenced_instance, kNoSlot};
-    return {Refusal::none, slot};
+    if (slot == kNoSlot) return {api::Refusal::unknown_member, kNoSlot};
+    if (groups.member(slot)->id != claim.id) return {api::Refusal::fenced_instance, kNoSlot};
+    return {api::Refusal::none, slot};
   }
   const Slot slot = groups.find_member(claim.group, claim.id);
-  if (slot == kNoSlot || groups.member(slot).pending()) return {Refusal::unknown_member, kNoSlot};
-  return {Refusal::none, slot};
+  if (slot == kNoSlot || groups.member(slot).pending())
+    return {api::Refusal::unknown_member, kNoSlot};
+  return {api::Refusal::none, slot};
 }
 
-Refusal check_member(const GroupTable& groups, const MemberClaim& claim, std::int32_t generation) {
+api::Refusal check_member(const GroupTable& groups, const MemberClaim& claim,
+                          std::int32_t generation) {
   const ClaimedMember found = find_claimed(groups, claim);
-  if (found.refusal != Refusal::none) return found.refusal;
-  return groups.group(claim.group)->generation == generation ? Refusal::none
-                                                             : Refusal::illegal_generation;
+  if (found.refusal != api::Refusal::none) return found.refusal;
+  return groups.group(claim.group)->generation == generation ? api::Refusal::none
+                                                             : api::Refusal::illegal_generation;
 }
 
-bool is_common(const Group& group, std::string_view type,
-               const std::vector<std::string_view>& offered) {
+bool shares_protocol(const Group& group, std::string_view type,
+                     const std::vector<std::string_view>& offered) {
   if (type.empty() || offered.empty()) return false;
   if (group.counts.members == 0) return true;
   if (group->protocol_type != type) return false;
@@ -168,7 +151,7 @@ bool is_common(const Group& group, std::string_view type,
 std::string chosen_protocol(const GroupTable& groups, const Group& group) {
   std::map<std::string_view, std::uint32_t> votes;
   for (Slot slot : group.members) {
-    for (const OfferedProtocol& protocol : groups.member(slot)->protocols) {
+    for (const api::OfferedProtocol& protocol : groups.member(slot)->protocols) {
       const auto at = group.offers.find(protocol.name);
       if (at == group.offers.end() || at->second != group.counts.members) continue;
       ++votes[at->first];
@@ -185,9 +168,10 @@ std::set<std::string, std::less<>> topics_read(const GroupTable& groups, const G
   if (group->protocol_type != "consumer") return topics;
   for (Slot slot : group.members) {
     // Before the first choice of a protocol any one will do: they name the same topics.
-    for (const OfferedProtocol& protocol : groups.member(slot)->protocols) {
+    for (const api::OfferedProtocol& protocol : groups.member(slot)->protocols) {
       if (!group->protocol_name.empty() && protocol.name != group->protocol_name) continue;
-      add_topics(protocol.metadata.view(), topics);
+      for (std::string& topic : subscribed_topics(protocol.metadata))
+        topics.insert(std::move(topic));
       break;
     }
   }

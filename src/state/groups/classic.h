@@ -39,42 +39,44 @@ inline JoinResult join_result(std::int64_t value) { return static_cast<JoinResul
 inline std::int32_t join_generation(std::int64_t value) {
   return static_cast<std::int32_t>(value >> 2);
 }
-/// The generation after this one.
+/// Returns the following generation, which wraps around to 1.
 std::int32_t next_generation(std::int32_t generation);
 
 /// Begins a rebalance, unless one is being prepared; then ends that if everybody has joined.
 void rebalance(FoldContext& context, Slot group, std::int32_t initial_delay_ms = 0);
-/// The rebalance that is being prepared ends: who has not joined is out, but for static members.
+/// Ends the join phase of a rebalance. Members that have not joined are removed unless static.
 void complete_join(FoldContext& context, Slot group);
-/// If nobody is waited for.
+/// Ends the join phase if everybody has joined and no initial delay is running.
 void maybe_complete_join(FoldContext& context, Slot group);
-/// The member is out, and another leads if it did; `after_loss` follows.
+/// Removes a member and, if it was the leader, picks another. The caller then lets the group react
+/// with `rebalance_after_removal`.
 void drop_member(FoldContext& context, Slot member);
-/// The group rebalances if that is called for, or ends its rebalance.
-void after_loss(FoldContext& context, Slot group);
+/// Begins a rebalance after members were removed, or lets the one that waited for them go on.
+void rebalance_after_removal(FoldContext& context, Slot group);
 
-/// Finds a member by what a request says of itself: an instance id, if given, must be the member's.
+/// The identity that a request claims. An instance id, if given, must belong to that member.
 struct MemberClaim {
   Slot group = kNoSlot;
   std::string_view id;
   const std::optional<std::string>& instance;
 };
 struct ClaimedMember {
-  Refusal refusal = Refusal::none;
+  api::Refusal refusal = api::Refusal::none;
   Slot member = kNoSlot;
 };
 ClaimedMember find_claimed(const GroupTable& groups, const MemberClaim& claim);
 
-/// What the fold would say now to a heartbeat, and to a sync or commit of this member: generation,
-/// then member. `kNoSlot` as group: there is none.
-Refusal check_member(const GroupTable& groups, const MemberClaim& claim, std::int32_t generation);
+/// Checks the member and then the generation of a heartbeat, sync or commit, as the fold would now.
+/// The claim's group is kNoSlot if it does not exist.
+api::Refusal check_member(const GroupTable& groups, const MemberClaim& claim,
+                          std::int32_t generation);
 
-/// Whether `offered` has something in common with the group (type, and a protocol of all members).
-bool is_common(const Group& group, std::string_view type,
-               const std::vector<std::string_view>& offered);
+/// Whether a joining member has the group's protocol type and a protocol that all members offer.
+bool shares_protocol(const Group& group, std::string_view type,
+                     const std::vector<std::string_view>& offered);
 /// The protocol that most members like best among those that all offer.
 std::string chosen_protocol(const GroupTable& groups, const Group& group);
-/// Topics that members read, if theirs is the metadata of consumers (protocol type "consumer").
+/// Returns the topics that the members subscribe to; none unless the protocol type is "consumer".
 std::set<std::string, std::less<>> topics_read(const GroupTable& groups, const Group& group);
 
 }  // namespace weir::state

@@ -1,4 +1,4 @@
-// The rules of the classic protocol: docs/design.md, 9.
+// The rules of the classic protocol (docs/design.md, "Groups").
 #include "state/groups/classic.h"
 
 #include <gtest/gtest.h>
@@ -39,7 +39,7 @@ TEST(ClassicGroup, waits_for_more_members_only_where_it_was_empty) {
   second.initial_delay_ms = 3'000;
   rig.cluster.propose(second);
   EXPECT_EQ(rig.group()->phase, GroupPhase::preparing) << "all have joined, but the delay runs";
-  EXPECT_EQ(rig.end_phase().refusal, Refusal::none);
+  EXPECT_EQ(rig.end_phase().refusal, api::Refusal::none);
   EXPECT_EQ(rig.group()->phase, GroupPhase::completing);
 
   command::JoinGroup third = rig.join_command("c");
@@ -81,7 +81,7 @@ TEST(ClassicGroup, ends_a_phase_only_while_it_is_the_one_that_was_meant) {
   late.phase_since = rig.group()->phase_since.value;
   rig.rejoin("a");
   rig.rejoin("b");
-  EXPECT_EQ(rig.cluster.propose(late).refusal, Refusal::guard_mismatch);
+  EXPECT_EQ(rig.cluster.propose(late).refusal, api::Refusal::guard_mismatch);
   EXPECT_EQ(rig.group().counts.members, 3u);
 }
 
@@ -101,20 +101,20 @@ TEST(ClassicGroup, refuses_a_sync_of_another_generation_member_protocol_or_phase
   sync.group_id = rig.id;
   sync.member_id = "a";
   sync.generation = 7;
-  EXPECT_EQ(rig.cluster.propose(sync).refusal, Refusal::illegal_generation);
+  EXPECT_EQ(rig.cluster.propose(sync).refusal, api::Refusal::illegal_generation);
   sync.generation = 1;
   sync.protocol_name = "sticky";
-  EXPECT_EQ(rig.cluster.propose(sync).refusal, Refusal::inconsistent_protocol);
+  EXPECT_EQ(rig.cluster.propose(sync).refusal, api::Refusal::inconsistent_protocol);
   sync.protocol_name = "range";
   sync.protocol_type = "connect";
-  EXPECT_EQ(rig.cluster.propose(sync).refusal, Refusal::inconsistent_protocol);
+  EXPECT_EQ(rig.cluster.propose(sync).refusal, api::Refusal::inconsistent_protocol);
   sync.protocol_type.reset();
   sync.member_id = "b";
-  EXPECT_EQ(rig.cluster.propose(sync).refusal, Refusal::unknown_member);
+  EXPECT_EQ(rig.cluster.propose(sync).refusal, api::Refusal::unknown_member);
   sync.group_id = "other";
-  EXPECT_EQ(rig.cluster.propose(sync).refusal, Refusal::unknown_member);
+  EXPECT_EQ(rig.cluster.propose(sync).refusal, api::Refusal::unknown_member);
   rig.join_new("b");
-  EXPECT_EQ(rig.sync("a").refusal, Refusal::rebalance_in_progress);
+  EXPECT_EQ(rig.sync("a").refusal, api::Refusal::rebalance_in_progress);
 }
 
 TEST(ClassicGroup, drops_who_does_not_ask_for_its_assignment) {
@@ -169,16 +169,16 @@ TEST(ClassicGroup, chooses_the_protocol_by_vote_among_those_that_all_offer) {
       command.protocols.push_back({protocol, SharedBytes()});
     return rig.cluster.propose(command).refusal;
   };
-  EXPECT_EQ(join("a", {"x", "sticky", "range"}), Refusal::none);
-  EXPECT_EQ(join("b", {"range", "sticky"}), Refusal::none);
-  EXPECT_EQ(join("c", {"range", "sticky"}), Refusal::none);
-  EXPECT_EQ(join("d", {"x"}), Refusal::inconsistent_protocol);
-  EXPECT_EQ(join("e", {}), Refusal::inconsistent_protocol);
+  EXPECT_EQ(join("a", {"x", "sticky", "range"}), api::Refusal::none);
+  EXPECT_EQ(join("b", {"range", "sticky"}), api::Refusal::none);
+  EXPECT_EQ(join("c", {"range", "sticky"}), api::Refusal::none);
+  EXPECT_EQ(join("d", {"x"}), api::Refusal::inconsistent_protocol);
+  EXPECT_EQ(join("e", {}), api::Refusal::inconsistent_protocol);
   rig.end_phase();
   EXPECT_EQ(rig.group()->protocol_name, "range");
   // Again at each rebalance.
-  EXPECT_EQ(rig.leave("b"), Refusal::none);
-  EXPECT_EQ(rig.leave("c"), Refusal::none);
+  EXPECT_EQ(rig.leave("b"), api::Refusal::none);
+  EXPECT_EQ(rig.leave("c"), api::Refusal::none);
   command::JoinGroup again = rig.join_command("unused");
   again.member_id = "a";
   again.protocols = {{"sticky", SharedBytes()}, {"range", SharedBytes()}};
@@ -191,10 +191,10 @@ TEST(ClassicGroup, refuses_another_protocol_type) {
   rig.make_stable({"a"});
   command::JoinGroup connect = rig.join_command("b");
   connect.protocol_type = "connect";
-  EXPECT_EQ(rig.cluster.propose(connect).refusal, Refusal::inconsistent_protocol);
+  EXPECT_EQ(rig.cluster.propose(connect).refusal, api::Refusal::inconsistent_protocol);
   connect.protocol_type = "";
   connect.group_id = "new";
-  EXPECT_EQ(rig.cluster.propose(connect).refusal, Refusal::inconsistent_protocol);
+  EXPECT_EQ(rig.cluster.propose(connect).refusal, api::Refusal::inconsistent_protocol);
 }
 
 TEST(ClassicGroup, notes_a_new_member_that_has_to_come_again_and_waits_for_it) {
@@ -217,18 +217,18 @@ TEST(ClassicGroup, forgets_a_pending_member_that_leaves_or_is_silent) {
   command::JoinGroup join = rig.join_command("b");
   join.require_known_member = true;
   rig.cluster.propose(join);
-  EXPECT_EQ(rig.expire("b", rig.member("b")->last_sign()), Refusal::none);
-  EXPECT_EQ(rig.rejoin("b").refusal, Refusal::unknown_member);
+  EXPECT_EQ(rig.expire("b", rig.member("b")->last_sign()), api::Refusal::none);
+  EXPECT_EQ(rig.rejoin("b").refusal, api::Refusal::unknown_member);
   rig.cluster.propose(join);
-  EXPECT_EQ(rig.leave("b"), Refusal::none);
-  EXPECT_EQ(rig.leave("b"), Refusal::unknown_member);
+  EXPECT_EQ(rig.leave("b"), api::Refusal::none);
+  EXPECT_EQ(rig.leave("b"), api::Refusal::unknown_member);
 }
 
 TEST(ClassicGroup, knows_no_member_that_it_did_not_name) {
   GroupRig rig;
-  EXPECT_EQ(rig.rejoin("stranger").refusal, Refusal::unknown_member);
+  EXPECT_EQ(rig.rejoin("stranger").refusal, api::Refusal::unknown_member);
   rig.make_stable({"a"});
-  EXPECT_EQ(rig.rejoin("stranger").refusal, Refusal::unknown_member);
+  EXPECT_EQ(rig.rejoin("stranger").refusal, api::Refusal::unknown_member);
 }
 
 TEST(ClassicGroup, holds_no_more_members_than_the_proposer_allows) {
@@ -236,10 +236,10 @@ TEST(ClassicGroup, holds_no_more_members_than_the_proposer_allows) {
   rig.make_stable({"a", "b"});
   command::JoinGroup join = rig.join_command("c");
   join.group_size_max = 2;
-  EXPECT_EQ(rig.cluster.propose(join).refusal, Refusal::group_full);
+  EXPECT_EQ(rig.cluster.propose(join).refusal, api::Refusal::group_full);
   EXPECT_EQ(result_of(rig.rejoin("a")), JoinResult::waits);
-  // While a rebalance is prepared, who comes first is in.
-  EXPECT_EQ(rig.cluster.propose(join).refusal, Refusal::none);
+  // While a rebalance is being prepared, places go to the members that join first.
+  EXPECT_EQ(rig.cluster.propose(join).refusal, api::Refusal::none);
 }
 
 // --- static members ---
@@ -253,8 +253,8 @@ TEST(StaticMember, comes_back_without_a_rebalance_and_fences_its_predecessor) {
   EXPECT_EQ(rig.group()->generation, 1);
   EXPECT_EQ(rig.group()->leader, "i-2");
   EXPECT_EQ(as_text(rig.member("i-2")->values().assignment.view()), "for i-1");
-  EXPECT_EQ(rig.join_static("i", "i-3", "i-1").refusal, Refusal::fenced_instance);
-  EXPECT_EQ(rig.join_static("j", "j-1", "j-0").refusal, Refusal::unknown_member);
+  EXPECT_EQ(rig.join_static("i", "i-3", "i-1").refusal, api::Refusal::fenced_instance);
+  EXPECT_EQ(rig.join_static("j", "j-1", "j-0").refusal, api::Refusal::unknown_member);
 }
 
 TEST(StaticMember, stays_when_it_does_not_rejoin_in_time_but_not_beyond_its_session) {
@@ -265,7 +265,7 @@ TEST(StaticMember, stays_when_it_does_not_rejoin_in_time_but_not_beyond_its_sess
   rig.end_phase();
   EXPECT_NE(rig.member("i-1"), nullptr);
   EXPECT_EQ(rig.group()->leader, "b");
-  EXPECT_EQ(rig.expire("i-1", rig.member("i-1")->last_sign()), Refusal::none);
+  EXPECT_EQ(rig.expire("i-1", rig.member("i-1")->last_sign()), api::Refusal::none);
   EXPECT_EQ(rig.member("i-1"), nullptr);
 }
 
@@ -274,9 +274,9 @@ TEST(StaticMember, alone_and_away_keeps_the_group_preparing) {
   rig.join_static("i", "i-1");
   rig.sync("i-1", {"i-1"});
   rig.join_new("b");
-  EXPECT_EQ(rig.leave("b"), Refusal::none);
+  EXPECT_EQ(rig.leave("b"), api::Refusal::none);
   const Position since = rig.group()->phase_since;
-  EXPECT_EQ(rig.end_phase().refusal, Refusal::none);
+  EXPECT_EQ(rig.end_phase().refusal, api::Refusal::none);
   EXPECT_EQ(rig.group()->phase, GroupPhase::preparing);
   EXPECT_GT(rig.group()->phase_since, since) << "the time-out starts again";
 }
@@ -284,9 +284,9 @@ TEST(StaticMember, alone_and_away_keeps_the_group_preparing) {
 TEST(StaticMember, leaves_by_its_instance_id) {
   GroupRig rig;
   rig.join_static("i", "i-1");
-  EXPECT_EQ(rig.leave("wrong", "i"), Refusal::fenced_instance);
-  EXPECT_EQ(rig.leave("", "other"), Refusal::unknown_member);
-  EXPECT_EQ(rig.leave("", "i"), Refusal::none);
+  EXPECT_EQ(rig.leave("wrong", "i"), api::Refusal::fenced_instance);
+  EXPECT_EQ(rig.leave("", "other"), api::Refusal::unknown_member);
+  EXPECT_EQ(rig.leave("", "i"), api::Refusal::none);
   EXPECT_TRUE(rig.group().empty());
 }
 
@@ -295,10 +295,10 @@ TEST(StaticMember, leaves_by_its_instance_id) {
 TEST(ClassicGroup, is_empty_in_a_new_generation_when_the_last_member_has_left) {
   GroupRig rig;
   rig.make_stable({"a", "b"});
-  EXPECT_EQ(rig.leave("a"), Refusal::none);
+  EXPECT_EQ(rig.leave("a"), api::Refusal::none);
   EXPECT_EQ(rig.group()->phase, GroupPhase::preparing);
   EXPECT_EQ(rig.group()->leader, "b");
-  EXPECT_EQ(rig.leave("b"), Refusal::none);
+  EXPECT_EQ(rig.leave("b"), api::Refusal::none);
   EXPECT_EQ(rig.group()->phase, GroupPhase::empty);
   EXPECT_EQ(rig.group()->generation, 2);
   EXPECT_EQ(rig.group()->protocol_type, "consumer");
@@ -310,10 +310,10 @@ TEST(ClassicGroup, expires_a_member_only_if_no_newer_sign_of_life_came) {
   rig.make_stable({"a", "b"});
   const Position seen = rig.member("b")->last_sign();
   rig.vouch("b");
-  EXPECT_EQ(rig.expire("b", seen), Refusal::guard_mismatch);
-  EXPECT_EQ(rig.expire("b", rig.member("b")->last_sign()), Refusal::none);
+  EXPECT_EQ(rig.expire("b", seen), api::Refusal::guard_mismatch);
+  EXPECT_EQ(rig.expire("b", rig.member("b")->last_sign()), api::Refusal::none);
   EXPECT_EQ(rig.group()->phase, GroupPhase::preparing);
-  EXPECT_EQ(rig.expire("b", seen), Refusal::not_found);
+  EXPECT_EQ(rig.expire("b", seen), api::Refusal::not_found);
 }
 
 TEST(ClassicGroup, takes_a_join_for_a_sign_of_life_of_the_same_member_id) {
@@ -324,19 +324,19 @@ TEST(ClassicGroup, takes_a_join_for_a_sign_of_life_of_the_same_member_id) {
   rig.rejoin("a");
   command::JoinGroup again = rig.join_command("b");
   rig.cluster.propose(again);
-  EXPECT_EQ(rig.expire("b", seen), Refusal::guard_mismatch);
+  EXPECT_EQ(rig.expire("b", seen), api::Refusal::guard_mismatch);
 }
 
 TEST(ClassicGroup, refuses_what_is_beyond_the_limits) {
   GroupRig rig;
   command::JoinGroup join = rig.join_command("a");
   join.group_id = "";
-  EXPECT_EQ(rig.cluster.propose(join).refusal, Refusal::malformed);
+  EXPECT_EQ(rig.cluster.propose(join).refusal, api::Refusal::malformed);
   join = rig.join_command(std::string(5'000, 'x'));
-  EXPECT_EQ(rig.cluster.propose(join).refusal, Refusal::malformed);
+  EXPECT_EQ(rig.cluster.propose(join).refusal, api::Refusal::malformed);
   join = rig.join_command("a");
   for (int i = 0; i < 200; ++i) join.protocols.push_back({std::to_string(i), SharedBytes()});
-  EXPECT_EQ(rig.cluster.propose(join).refusal, Refusal::malformed);
+  EXPECT_EQ(rig.cluster.propose(join).refusal, api::Refusal::malformed);
   EXPECT_EQ(rig.state().groups().count(), 0u);
 }
 

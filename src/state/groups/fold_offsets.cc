@@ -13,43 +13,44 @@
 #include "state/groups/checks.h"
 #include "state/groups/classic.h"
 #include "state/groups/hooks.h"
-#include "state/limits.h"
+#include "state/groups/offset_room.h"
 
 namespace weir::state {
 namespace {
 
 using command::CommitOffsets;
 
-Refusal unknown(const Tables& tables, TopicId topic) {
-  return tables.topics.find(topic) == nullptr ? Refusal::unknown_topic : Refusal::unknown_partition;
+api::Refusal unknown(const Tables& tables, TopicId topic) {
+  return tables.topics.find(topic) == nullptr ? api::Refusal::unknown_topic
+                                              : api::Refusal::unknown_partition;
 }
 
-/// Members commit by generation; without one only where there is nobody to be disturbed.
-Refusal check_classic(FoldContext& context, Slot group, const CommitOffsets& command) {
+/// A member commits under its generation. A commit without one is accepted only by an empty group.
+api::Refusal check_classic(FoldContext& context, Slot group, const CommitOffsets& command) {
   GroupTable& groups = context.tables.groups;
   const Group& unit = groups.group(group);
-  if (command.generation < 0 && unit->phase == GroupPhase::empty) return Refusal::none;
+  if (command.generation < 0 && unit->phase == GroupPhase::empty) return api::Refusal::none;
   if (command.generation < 0 && command.member_id.empty() && !command.instance_id)
-    return Refusal::unknown_member;
+    return api::Refusal::unknown_member;
   const MemberClaim claim{group, command.member_id, command.instance_id};
-  const Refusal refusal = check_member(groups, claim, command.generation);
-  if (refusal != Refusal::none) return refusal;
-  if (unit->phase == GroupPhase::completing) return Refusal::rebalance_in_progress;
-  groups.sign(context.ledger(), find_claimed(groups, claim).member, context.position());
-  return Refusal::none;
+  const api::Refusal refusal = check_member(groups, claim, command.generation);
+  if (refusal != api::Refusal::none) return refusal;
+  if (unit->phase == GroupPhase::completing) return api::Refusal::rebalance_in_progress;
+  groups.set_last_sign(context.ledger(), find_claimed(groups, claim).member, context.position());
+  return api::Refusal::none;
 }
 
-/// The group of a commit; made where nobody in particular commits for the first time.
+/// Finds the group of a commit. The first commit from outside any group creates it.
 Slot group_of(FoldContext& context, const CommitOffsets& command, Verdict& verdict) {
   GroupTable& groups = context.tables.groups;
   const Slot group = groups.find_slot(command.group_id);
   if (group != kNoSlot) return group;
   if (command.generation >= 0) {
-    verdict.refuse(Refusal::group_not_found);
+    verdict.refuse(api::Refusal::group_not_found);
     return kNoSlot;
   }
   if (!has_room(context.tables, true, command.group_id.size() + 1'024)) {
-    verdict.refuse(Refusal::limit_reached);
+    verdict.refuse(api::Refusal::limit_reached);
     return kNoSlot;
   }
   GroupValues values;
@@ -59,15 +60,18 @@ Slot group_of(FoldContext& context, const CommitOffsets& command, Verdict& verdi
   return groups.add(context.ledger(), std::move(values));
 }
 
-Refusal commit(FoldContext& context, Slot group, const PartitionRef& at,
-               const CommitOffsets::CommittedPartition& partition, std::int64_t commit_ms) {
+api::Refusal commit(FoldContext& context, Slot group, const api::PartitionRef& at,
+                    const CommitOffsets::CommittedPartition& partition, std::int64_t commit_ms) {
   Tables& tables = context.tables;
   const Slot slot = tables.topics.partition_slot(at);
   if (slot == kNoSlot) return unknown(tables, at.topic);
-  const bool full =
-      tables.offsets.count() >= kGroupOffsetsMax ||
-      tables.offsets.metadata_bytes() + partition.metadata.size() > kOffsetMetadataTotalMax;
-  if (full && tables.offsets.find(group, slot) == nullptr) return Refusal::limit_reached;
+  OffsetDemand demand{.offsets = tables.offsets.count(),
+                      .metadata_bytes_total = tables.offsets.metadata_bytes(),
+                      .group_id_bytes = tables.groups.group(group)->id.size(),
+                      .metadata_bytes = partition.metadata.size()};
+  if (const GroupOffset* before = tables.offsets.find(group, slot))
+    demand.metadata_bytes_before = (*before)->metadata.size();
+  if (!offset_fits(demand, context.level)) return api::Refusal::limit_reached;
   OffsetValues values;
   values.offset = partition.offset;
   values.leader_epoch = partition.leader_epoch;
@@ -75,7 +79,7 @@ Refusal commit(FoldContext& context, Slot group, const PartitionRef& at,
   values.committed_at = context.position();
   values.metadata = partition.metadata;
   tables.offsets.set(context.ledger(), group, slot, at, std::move(values));
-  return Refusal::none;
+  return api::Refusal::none;
 }
 
 void remove_group(FoldContext& context, Slot group) {
@@ -92,20 +96,21 @@ bool is_vacant(const Group& group) {
 }  // namespace
 
 void fold(FoldContext& context, const CommitOffsets& command, Verdict& verdict) {
-  if (!well_formed(command)) return verdict.refuse(Refusal::malformed);
+  if (!well_formed(command)) return verdict.refuse(api::Refusal::malformed);
   const Slot group = group_of(context, command, verdict);
   if (group == kNoSlot) return;
-  const bool consumer = context.tables.groups.group(group)->kind == GroupKind::consumer;
+  const bool consumer = context.tables.groups.group(group)->kind == api::GroupKind::consumer;
   if (!consumer) {
-    const Refusal refusal = check_classic(context, group, command);
-    if (refusal != Refusal::none) return verdict.refuse(refusal);
+    const api::Refusal refusal = check_classic(context, group, command);
+    if (refusal != api::Refusal::none) return verdict.refuse(refusal);
   }
   const CommitClaim claim{command.member_id, command.instance_id, command.generation};
   for (const auto& topic : command.topics) {
     for (const auto& partition : topic.partitions) {
-      const PartitionRef at{topic.topic_id, PartitionIndex(partition.partition)};
-      Refusal refusal = consumer ? check_consumer_commit(context, group, claim, at) : Refusal::none;
-      if (refusal == Refusal::none)
+      const api::PartitionRef at{topic.topic_id, PartitionIndex(partition.partition)};
+      api::Refusal refusal =
+          consumer ? check_consumer_commit(context, group, claim, at) : api::Refusal::none;
+      if (refusal == api::Refusal::none)
         refusal = commit(context, group, at, partition, command.commit_ms);
       verdict.item(refusal);
     }
@@ -115,27 +120,27 @@ void fold(FoldContext& context, const CommitOffsets& command, Verdict& verdict) 
 void fold(FoldContext& context, const command::DeleteOffsets& command, Verdict& verdict) {
   Tables& tables = context.tables;
   const Slot group = tables.groups.find_slot(command.group_id);
-  if (group == kNoSlot) return verdict.refuse(Refusal::group_not_found);
+  if (group == kNoSlot) return verdict.refuse(api::Refusal::group_not_found);
   const Group& unit = tables.groups.group(group);
-  const bool classic = unit->kind == GroupKind::classic;
+  const bool classic = unit->kind == api::GroupKind::classic;
   if (classic && unit->phase != GroupPhase::empty && unit->protocol_type != "consumer")
-    return verdict.refuse(Refusal::group_not_empty);
+    return verdict.refuse(api::Refusal::group_not_empty);
   const auto read =
       classic ? topics_read(tables.groups, unit) : std::set<std::string, std::less<>>();
   for (const auto& topic : command.topics) {
     const Topic* info = tables.topics.find(topic.topic_id);
     for (std::int32_t index : topic.partitions) {
-      const PartitionRef at{topic.topic_id, PartitionIndex(index)};
+      const api::PartitionRef at{topic.topic_id, PartitionIndex(index)};
       const Slot slot = tables.topics.partition_slot(at);
       const bool in_use = classic ? info != nullptr && read.contains(info->info().name)
                                   : consumer_group_reads(tables, unit, at);
       if (slot == kNoSlot) {
         verdict.item(unknown(tables, at.topic));
       } else if (in_use) {
-        verdict.item(Refusal::group_reads_topic);
+        verdict.item(api::Refusal::group_reads_topic);
       } else {
         tables.offsets.remove(context.ledger(), group, slot);
-        verdict.item(Refusal::none);
+        verdict.item(api::Refusal::none);
       }
     }
   }
@@ -146,12 +151,12 @@ void fold(FoldContext& context, const command::DeleteGroups& command, Verdict& v
   for (const std::string& id : command.group_ids) {
     const Slot group = groups.find_slot(id);
     if (group == kNoSlot) {
-      verdict.item(Refusal::group_not_found);
+      verdict.item(api::Refusal::group_not_found);
     } else if (!is_vacant(groups.group(group))) {
-      verdict.item(Refusal::group_not_empty);
+      verdict.item(api::Refusal::group_not_empty);
     } else {
       remove_group(context, group);
-      verdict.item(Refusal::none);
+      verdict.item(api::Refusal::none);
     }
   }
 }
@@ -161,11 +166,11 @@ void fold(FoldContext& context, const command::ExpireOffsets& command, Verdict& 
   for (const auto& expired : command.groups) {
     const Slot group = tables.groups.find_slot(expired.group_id);
     if (group == kNoSlot) {
-      verdict.item(Refusal::group_not_found);
+      verdict.item(api::Refusal::group_not_found);
       continue;
     }
     if (expiry_guard(tables.groups.group(group)) != expired.guard) {
-      verdict.item(Refusal::guard_mismatch);
+      verdict.item(api::Refusal::guard_mismatch);
       continue;
     }
     for (const auto& offset : expired.offsets) {
@@ -179,7 +184,7 @@ void fold(FoldContext& context, const command::ExpireOffsets& command, Verdict& 
     const Group& unit = tables.groups.group(group);
     const bool over = is_vacant(unit) && unit.members.empty() && unit.offset_count == 0;
     if (over) remove_group(context, group);
-    verdict.item(Refusal::none, over ? 1 : 0);
+    verdict.item(api::Refusal::none, over ? 1 : 0);
   }
 }
 

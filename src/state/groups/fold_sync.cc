@@ -41,8 +41,8 @@ std::uint64_t bytes_of(const command::SyncGroup& command) {
   return bytes;
 }
 
-/// Who has not asked for its assignment in time is out. A static member may be away; only one that
-/// everybody waits for, the leader, may not.
+/// Removes the members that have not asked for their assignment in time. A static member may stay,
+/// unless it is the leader that everybody waits for.
 void drop_unsynced(FoldContext& context, Slot group) {
   GroupTable& groups = context.tables.groups;
   const Group& unit = groups.group(group);
@@ -56,46 +56,49 @@ void drop_unsynced(FoldContext& context, Slot group) {
     drop_member(context, slot);
     dropped = true;
   }
-  if (dropped) after_loss(context, group);
+  if (dropped) rebalance_after_removal(context, group);
 }
 
 }  // namespace
 
 void fold(FoldContext& context, const command::SyncGroup& command, Verdict& verdict) {
   GroupTable& groups = context.tables.groups;
-  if (!well_formed(command)) return verdict.refuse(Refusal::malformed);
+  if (!well_formed(command)) return verdict.refuse(api::Refusal::malformed);
   const Slot group = groups.find_slot(command.group_id);
-  if (group != kNoSlot && groups.group(group)->kind == GroupKind::consumer)
+  if (group != kNoSlot && groups.group(group)->kind == api::GroupKind::consumer)
     return sync_consumer_group(context, group, command, verdict);
   const MemberClaim claim{group, command.member_id, command.instance_id};
-  const Refusal refusal = check_member(groups, claim, command.generation);
-  if (refusal != Refusal::none) return verdict.refuse(refusal);
+  const api::Refusal refusal = check_member(groups, claim, command.generation);
+  if (refusal != api::Refusal::none) return verdict.refuse(refusal);
   const Group& unit = groups.group(group);
   if (is_other(command.protocol_type, unit->protocol_type) ||
       is_other(command.protocol_name, unit->protocol_name))
-    return verdict.refuse(Refusal::inconsistent_protocol);
-  if (unit->phase == GroupPhase::empty) return verdict.refuse(Refusal::unknown_member);
-  if (unit->phase == GroupPhase::preparing) return verdict.refuse(Refusal::rebalance_in_progress);
+    return verdict.refuse(api::Refusal::inconsistent_protocol);
+  if (unit->phase == GroupPhase::empty) return verdict.refuse(api::Refusal::unknown_member);
+  if (unit->phase == GroupPhase::preparing)
+    return verdict.refuse(api::Refusal::rebalance_in_progress);
   if (!has_room(context.tables, false, bytes_of(command)))
-    return verdict.refuse(Refusal::limit_reached);
+    return verdict.refuse(api::Refusal::limit_reached);
 
   const Slot member = find_claimed(groups, claim).member;
   groups.set_progress(context.ledger(), member, false, true);
-  groups.sign(context.ledger(), member, context.position());
+  groups.set_last_sign(context.ledger(), member, context.position());
   if (unit->phase == GroupPhase::completing && unit->leader == groups.member(member)->id)
     assign(context, group, command);
-  verdict.item(Refusal::none, unit->phase == GroupPhase::stable ? 1 : 0);
+  verdict.item(api::Refusal::none, unit->phase == GroupPhase::stable ? 1 : 0);
 }
 
 void fold(FoldContext& context, const command::EndPhase& command, Verdict& verdict) {
   GroupTable& groups = context.tables.groups;
   const Slot group = groups.find_slot(command.group_id);
-  if (group == kNoSlot) return verdict.refuse(Refusal::group_not_found);
+  if (group == kNoSlot) return verdict.refuse(api::Refusal::group_not_found);
   const Group& unit = groups.group(group);
-  const bool same = unit->kind == GroupKind::classic && unit->generation == command.generation &&
+  const bool same = unit->kind == api::GroupKind::classic &&
+                    unit->generation == command.generation &&
                     static_cast<std::int8_t>(unit->phase) == command.phase &&
                     unit->phase_since.value == command.phase_since;
-  if (!same || unit->phase == GroupPhase::empty) return verdict.refuse(Refusal::guard_mismatch);
+  if (!same || unit->phase == GroupPhase::empty)
+    return verdict.refuse(api::Refusal::guard_mismatch);
   if (unit->phase == GroupPhase::preparing) return complete_join(context, group);
   drop_unsynced(context, group);
 }

@@ -19,7 +19,7 @@ void GroupMember::create(EditKey, std::string_view group_id, GroupMemberValues v
 void GroupMember::rehash() {
   Hash128 protocols;
   std::uint64_t place = 0;
-  for (const OfferedProtocol& protocol : values_.protocols) {
+  for (const api::OfferedProtocol& protocol : values_.protocols) {
     HashWords words;
     words.add(++place).add(std::string_view(protocol.name));
     words.add(hash128(protocol.metadata.view()));
@@ -52,7 +52,7 @@ Group::Group(Group&&) noexcept = default;
 Group& Group::operator=(Group&&) noexcept = default;
 
 void Group::set_consumer(EditKey, std::unique_ptr<ConsumerGroup> consumer) {
-  values_.kind = consumer ? GroupKind::consumer : GroupKind::classic;
+  values_.kind = consumer ? api::GroupKind::consumer : api::GroupKind::classic;
   consumer_ = std::move(consumer);
 }
 

@@ -7,6 +7,8 @@
 //
 // Invariants (kept by GroupTable): `members` lists the slots of the group's classic members, in no
 // order that means anything; `counts` counts them; `consumer` exists exactly if `kind` is consumer.
+//
+// Tests: classic_test.cc and groups_golden_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include "api/group_values.h"
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/ids.h"
@@ -26,34 +29,23 @@ namespace weir::state {
 
 class ConsumerGroup;
 
-/// Contracts, never renumbered. Share and streams groups come later.
-enum class GroupKind : std::uint8_t { classic = 1, consumer = 2 };
-
-/// Of a classic group; contracts. Kafka's names: Empty, PreparingRebalance, CompletingRebalance,
-/// Stable.
+/// The phase of a classic group; Kafka calls them Empty, PreparingRebalance, CompletingRebalance
+/// and Stable. The numbers are persisted and never change.
 enum class GroupPhase : std::uint8_t { empty = 0, preparing = 1, completing = 2, stable = 3 };
 
-/// What a classic member offers to speak: opaque to the state.
-struct OfferedProtocol {
-  std::string name;
-  SharedBytes metadata;
-
-  friend bool operator==(const OfferedProtocol&, const OfferedProtocol&) = default;
-};
-
-/// `pending`: was told its id and has to join with it (KIP-394); not yet a member.
+/// A pending client has been told its id, and becomes a member when it joins with it (KIP-394).
 enum class MemberStage : std::uint8_t { pending = 0, member = 1 };
 
 struct GroupMemberValues {
   std::string id;
-  /// KIP-345.
+  /// Only a static member has an instance id (KIP-345).
   std::optional<std::string> instance;
   std::string client_id;
   std::string client_host;
   std::int32_t session_timeout_ms = 0;
   std::int32_t rebalance_timeout_ms = 0;
   MemberStage stage = MemberStage::member;
-  std::vector<OfferedProtocol> protocols;
+  std::vector<api::OfferedProtocol> protocols;
   SharedBytes assignment;
 };
 
@@ -62,12 +54,12 @@ class GroupMember {
  public:
   const GroupMemberValues* operator->() const { return &values_; }
   const GroupMemberValues& values() const { return values_; }
-  /// Position of its last sign of life: join, sync, commit or voucher. It names the silence that an
-  /// expiry is about.
+  /// The position of the member's last join, sync, commit or voucher. An expiry must name it to
+  /// take effect.
   Position last_sign() const { return last_sign_; }
-  /// Has joined the rebalance that is being prepared.
+  /// Whether the member has joined the rebalance that is being prepared.
   bool joined() const { return joined_; }
-  /// Has asked for its assignment of the present generation.
+  /// Whether the member has asked for its assignment of the present generation.
   bool synced() const { return synced_; }
   bool pending() const { return values_.stage == MemberStage::pending; }
 
@@ -79,7 +71,7 @@ class GroupMember {
     change(values_);
     rehash();
   }
-  void sign(EditKey, Position at) { last_sign_ = at; }
+  void set_last_sign(EditKey, Position at) { last_sign_ = at; }
   void set_progress(EditKey, bool joined, bool synced) {
     joined_ = joined;
     synced_ = synced;
@@ -89,7 +81,7 @@ class GroupMember {
   // Bookkeeping that is not part of the state.
   SnapshotMark mark;
   Slot group = kNoSlot;
-  /// Its place in the group's list.
+  /// The member's place in its group's list.
   std::uint32_t index = 0;
   std::uint32_t changed_round = 0;
 
@@ -101,27 +93,27 @@ class GroupMember {
   bool synced_ = false;
   Position last_sign_;
   std::uint64_t group_hash_ = 0;
-  /// Of the values, so that a sign of life costs no more than itself.
+  /// The hash of the values is cached, so that a sign of life does not hash them again.
   Hash128 content_;
   GroupMemberValues values_;
 };
 
 struct GroupValues {
   std::string id;
-  GroupKind kind = GroupKind::classic;
+  api::GroupKind kind = api::GroupKind::classic;
   /// The generation of a classic group. A consumer group has its epochs in `consumer`.
   std::int32_t generation = 0;
   GroupPhase phase = GroupPhase::empty;
   /// Position at which the phase began.
   Position phase_since;
-  /// While the first rebalance of an empty group waits for more members: how long; else 0.
+  /// How long the first rebalance of an empty group waits for more members; 0 at other times.
   std::int32_t initial_delay_ms = 0;
-  /// Empty for a group that only stores offsets.
+  /// The protocol type is empty for a group that only stores offsets.
   std::string protocol_type;
-  /// Chosen for the present generation.
+  /// The protocol that was chosen for the present generation.
   std::string protocol_name;
   std::string leader;
-  /// Wall time of the entry at which it became empty; for the retention of its offsets.
+  /// The wall time of the entry that emptied the group. Retention of its offsets counts from then.
   std::int64_t empty_since_ms = 0;
 };
 
@@ -142,12 +134,12 @@ class Group {
   const GroupValues* operator->() const { return &values_; }
   const GroupValues& values() const { return values_; }
   GroupValues& change(EditKey) { return values_; }
-  /// Null unless the kind is consumer.
+  /// Returns the members and epochs of a consumer group, or null for a classic group.
   const ConsumerGroup* consumer() const { return consumer_.get(); }
   ConsumerGroup& change_consumer(EditKey) { return *consumer_; }
-  /// Makes it a consumer group, or (null) a classic one.
+  /// Turns the group into a consumer group or, given null, into a classic one.
   void set_consumer(EditKey, std::unique_ptr<ConsumerGroup> consumer);
-  /// No members but pending ones, of whatever kind.
+  /// Whether the group, of either kind, has no members. Pending ones do not count.
   bool empty() const;
 
   bool live() const { return live_; }
@@ -174,7 +166,7 @@ class Group {
   std::unique_ptr<ConsumerGroup> consumer_;
 };
 
-/// What an expiry of offsets names: it changes when members come to a group without any.
+/// Returns the guard of ExpireOffsets, a value that changes when an empty group gains members.
 std::uint64_t expiry_guard(const Group& group);
 
 }  // namespace weir::state

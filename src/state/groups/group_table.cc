@@ -8,7 +8,7 @@
 namespace weir::state {
 namespace {
 
-/// What a unit takes beside its texts.
+/// A group or member takes this much memory apart from its texts.
 constexpr std::uint64_t kGroupBytes = sizeof(Group) + 64;
 constexpr std::uint64_t kMemberBytes = sizeof(GroupMember) + 32;
 
@@ -30,8 +30,8 @@ std::uint64_t GroupTable::member_bytes(const GroupMemberValues& values) {
   std::uint64_t bytes = kMemberBytes + values.id.size() + values.client_id.size() +
                         values.client_host.size() + values.assignment.size();
   if (values.instance) bytes += values.instance->size();
-  for (const OfferedProtocol& protocol : values.protocols)
-    bytes += sizeof(OfferedProtocol) + protocol.name.size() + protocol.metadata.size();
+  for (const api::OfferedProtocol& protocol : values.protocols)
+    bytes += sizeof(api::OfferedProtocol) + protocol.name.size() + protocol.metadata.size();
   return bytes;
 }
 
@@ -88,7 +88,7 @@ Slot GroupTable::add(Ledger& ledger, GroupValues values) {
   by_id_.insert(id_hash(groups_[slot]->id), slot,
                 [&](Slot other) { return id_hash(groups_[other]->id); });
   in_order_.insert(slot);
-  note(ledger, slot);
+  note_changed(ledger, slot);
   bytes_ += group_bytes(groups_[slot].values());
   return slot;
 }
@@ -107,29 +107,29 @@ void GroupTable::remove(Ledger& ledger, Slot slot) {
   ENSURE(group.members.empty());
   ENSURE(group.first_offset == kNoSlot);
   bytes_ -= group_bytes(group.values()) + consumer_bytes(group);
-  note(ledger, slot);
+  note_changed(ledger, slot);
   in_order_.erase(slot);
   by_id_.erase(id_hash(group->id), slot, [&](Slot other) { return id_hash(groups_[other]->id); });
   ledger.edit(group, [](Group& gone, EditKey key) { gone.remove(key); });
   groups_.release(slot);
 }
 
-void GroupTable::set_kind(Ledger& ledger, Slot slot, GroupKind kind) {
+void GroupTable::set_kind(Ledger& ledger, Slot slot, api::GroupKind kind) {
   Group& group = groups_[slot];
   ENSURE(group.empty());
   drop_classic_members(ledger, slot);
   bytes_ -= consumer_bytes(group);
   ledger.edit(group, [&](Group& changed, EditKey key) {
-    changed.set_consumer(key,
-                         kind == GroupKind::consumer ? std::make_unique<ConsumerGroup>() : nullptr);
+    changed.set_consumer(
+        key, kind == api::GroupKind::consumer ? std::make_unique<ConsumerGroup>() : nullptr);
     GroupValues& values = changed.change(key);
     values.phase = GroupPhase::empty;
     values.initial_delay_ms = 0;
-    values.protocol_type = kind == GroupKind::consumer ? "consumer" : "";
+    values.protocol_type = kind == api::GroupKind::consumer ? "consumer" : "";
     values.protocol_name.clear();
     values.leader.clear();
   });
-  note(ledger, slot);
+  note_changed(ledger, slot);
 }
 
 void GroupTable::drop_classic_members(Ledger& ledger, Slot group) {
@@ -147,7 +147,7 @@ void GroupTable::count(Group& group, const GroupMember& member, std::int32_t ste
 void GroupTable::count_offers(Group& group, const GroupMember& member, std::int32_t step) {
   // A name that is offered twice counts once.
   std::vector<std::string_view> names;
-  for (const OfferedProtocol& protocol : member->protocols) {
+  for (const api::OfferedProtocol& protocol : member->protocols) {
     if (std::ranges::find(names, protocol.name) != names.end()) continue;
     names.push_back(protocol.name);
     auto at = group.offers.try_emplace(protocol.name, 0).first;
@@ -162,7 +162,7 @@ Slot GroupTable::add_member(Ledger& ledger, Slot group, GroupMemberValues values
   member.group = group;
   ledger.edit(member, [&](GroupMember& fresh, EditKey key) {
     fresh.create(key, groups_[group]->id, std::move(values));
-    fresh.sign(key, sign);
+    fresh.set_last_sign(key, sign);
   });
   by_member_.insert(member_hash(slot), slot, [&](Slot other) { return member_hash(other); });
   if (member->instance) {
@@ -175,7 +175,7 @@ Slot GroupTable::add_member(Ledger& ledger, Slot group, GroupMemberValues values
   count(owner, member, 1);
   count_offers(owner, member, 1);
   bytes_ += member_bytes(member.values());
-  note(ledger, group);
+  note_changed(ledger, group);
   return slot;
 }
 
@@ -195,7 +195,7 @@ void GroupTable::remove_member(Ledger& ledger, Slot slot) {
   ledger.edit(member, [](GroupMember& gone, EditKey key) { gone.remove(key); });
   const Slot group = member.group;
   members_.release(slot);
-  note(ledger, group);
+  note_changed(ledger, group);
 }
 
 void GroupTable::set_progress(Ledger& ledger, Slot slot, bool joined, bool synced) {
@@ -209,16 +209,17 @@ void GroupTable::set_progress(Ledger& ledger, Slot slot, bool joined, bool synce
   count(owner, member, 1);
 }
 
-void GroupTable::sign(Ledger& ledger, Slot slot, Position at) {
+void GroupTable::set_last_sign(Ledger& ledger, Slot slot, Position at) {
   GroupMember& member = members_[slot];
   if (member.last_sign() == at) return;
-  ledger.edit(member, [&](GroupMember& changed, EditKey key) { changed.sign(key, at); });
+  ledger.edit(member, [&](GroupMember& changed, EditKey key) { changed.set_last_sign(key, at); });
   if (member.changed_round == ledger.groups_round()) return;
   member.changed_round = ledger.groups_round();
   ledger.note_sign(groups_[member.group]->id, member->id);
 }
 
-void GroupTable::set_protocols(Ledger& ledger, Slot slot, std::vector<OfferedProtocol> protocols) {
+void GroupTable::set_protocols(Ledger& ledger, Slot slot,
+                               std::vector<api::OfferedProtocol> protocols) {
   GroupMember& member = members_[slot];
   if (member->protocols == protocols) return;
   Group& owner = groups_[member.group];
@@ -233,7 +234,7 @@ void GroupTable::rename_member(Ledger& ledger, Slot slot, std::string id) {
   by_member_.erase(member_hash(slot), slot, [&](Slot other) { return member_hash(other); });
   edit_member(ledger, slot, [&](GroupMemberValues& values) { values.id = std::move(id); });
   by_member_.insert(member_hash(slot), slot, [&](Slot other) { return member_hash(other); });
-  note(ledger, member.group);
+  note_changed(ledger, member.group);
 }
 
 }  // namespace weir::state

@@ -4,6 +4,8 @@
 // through it, so a rule that wants a member gone says `remove_member` and need not know who else
 // knew it. Total memory is bounded: `bytes` counts what groups and members hold, and folds refuse
 // what would pass kGroupBytesMax.
+//
+// Tests: classic_test.cc and groups_golden_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +32,7 @@ class GroupTable {
   const Group* find(std::string_view id) const;
   const Group& group(Slot slot) const { return groups_[slot]; }
   Group& group(Slot slot) { return groups_[slot]; }
-  /// In id order, from the first id >= `from`, until `visit` returns false.
+  /// Visits groups in id order, from the first id >= `from`, until `visit` returns false.
   void visit(std::string_view from, const std::function<bool(const Group&)>& visit) const;
 
   // --- members of classic groups ---
@@ -40,37 +42,37 @@ class GroupTable {
   const GroupMember* find_member(const Group& group, std::string_view id) const;
 
   // --- changes ---
-  /// `values.id` must be new.
+  /// Adds a group, whose id must be new.
   Slot add(Ledger& ledger, GroupValues values);
-  /// From a snapshot; `consumer` where the kind says so.
+  /// Adds a group from a snapshot. `consumer` is set exactly if it is a consumer group.
   void restore(Ledger& ledger, GroupValues values, std::unique_ptr<ConsumerGroup> consumer);
-  /// Its members and offsets must be gone.
+  /// Removes a group, whose members and offsets must be gone.
   void remove(Ledger& ledger, Slot slot);
   template <class Change>
   void edit(Ledger& ledger, Slot slot, Change&& change) {
     ledger.edit(groups_[slot], [&](Group& group, EditKey key) { change(group.change(key)); });
-    note(ledger, slot);
+    note_changed(ledger, slot);
   }
-  /// As `edit`, of a consumer group's inside.
+  /// Changes the members or epochs of a consumer group, and accounts for their memory.
   template <class Change>
   void edit_consumer(Ledger& ledger, Slot slot, Change&& change) {
     bytes_ -= consumer_bytes(groups_[slot]);
     ledger.edit(groups_[slot],
                 [&](Group& group, EditKey key) { change(group.change_consumer(key)); });
     bytes_ += consumer_bytes(groups_[slot]);
-    note(ledger, slot);
+    note_changed(ledger, slot);
   }
   /// The group, which must have no members, becomes one of this kind; offsets stay.
-  void set_kind(Ledger& ledger, Slot slot, GroupKind kind);
+  void set_kind(Ledger& ledger, Slot slot, api::GroupKind kind);
 
-  /// Neither its id nor its instance may be in the group.
+  /// Adds a member, whose id and instance id must be new to the group.
   Slot add_member(Ledger& ledger, Slot group, GroupMemberValues values, Position sign);
   void remove_member(Ledger& ledger, Slot member);
-  /// All of them, as for a change of the group's kind.
+  /// Removes all classic members, so that the group can change its kind.
   void drop_classic_members(Ledger& ledger, Slot group);
   void set_progress(Ledger& ledger, Slot member, bool joined, bool synced);
-  void sign(Ledger& ledger, Slot member, Position at);
-  /// Changes anything but id, instance, stage and protocols.
+  void set_last_sign(Ledger& ledger, Slot member, Position at);
+  /// Changes a member. Its id, instance, stage and protocols must stay, because they are indexed.
   template <class Change>
   void edit_member(Ledger& ledger, Slot slot, Change&& change) {
     bytes_ -= member_bytes(members_[slot].values());
@@ -78,15 +80,15 @@ class GroupTable {
                 [&](GroupMember& member, EditKey key) { member.change(key, change); });
     bytes_ += member_bytes(members_[slot].values());
   }
-  void set_protocols(Ledger& ledger, Slot member, std::vector<OfferedProtocol> protocols);
-  /// A new process takes a static member's place.
+  void set_protocols(Ledger& ledger, Slot member, std::vector<api::OfferedProtocol> protocols);
+  /// Gives a static member the id of the new process that takes its place.
   void rename_member(Ledger& ledger, Slot member, std::string id);
 
   Slab<Group>& groups() { return groups_; }
   Slab<GroupMember>& members() { return members_; }
 
   static std::uint64_t member_bytes(const GroupMemberValues& values);
-  /// Of the members of a consumer group; 0 for another.
+  /// Estimates the memory of a consumer group's members; 0 for a classic group.
   static std::uint64_t consumer_bytes(const Group& group);
 
  private:
@@ -100,8 +102,8 @@ class GroupTable {
   };
   std::uint64_t member_hash(Slot member) const;
   std::uint64_t instance_hash(Slot member) const;
-  /// Once in each round.
-  void note(Ledger& ledger, Slot slot) {
+  /// Puts the group on the ledger's list of changed groups, unless it is there already.
+  void note_changed(Ledger& ledger, Slot slot) {
     if (groups_[slot].changed_round == ledger.groups_round()) return;
     groups_[slot].changed_round = ledger.groups_round();
     ledger.note_group(groups_[slot]->id);

@@ -1,4 +1,5 @@
-// What groups take in memory: the goal, measured at the allocator (docs/design.md, 5 and 15).
+// Measures the memory of groups at the allocator, against the goals in docs/design.md ("State" and
+// "Limits").
 #include <gtest/gtest.h>
 #include <malloc.h>
 
@@ -47,7 +48,7 @@ class Folder {
     entry_.groups[0].first = counter_;
     entry_.groups[0].commands = {encoded(command)};
     const Folded folded = state_.apply(entry_);
-    ENSURE(folded.outcomes.at(0).refusal == Refusal::none);
+    ENSURE(folded.outcomes.at(0).refusal == api::Refusal::none);
   }
 
  private:
@@ -60,7 +61,7 @@ std::string member_id(int member) {
   return "consumer-application-" + std::to_string(member) + "-9f1c2d3e-4a5b-6c7d-8e9f-0a1b2c3d4e5f";
 }
 
-/// As a consumer of two topics with two assignors.
+/// Builds the join of a consumer with two topics and two assignors.
 command::JoinGroup join_of(const std::string& group, int member) {
   command::JoinGroup join;
   join.group_id = group;

@@ -9,7 +9,7 @@ std::uint64_t pair_hash(Slot group, Slot partition) {
 
 }  // namespace
 
-void GroupOffset::create(EditKey, std::string_view group_id, const PartitionRef& at) {
+void GroupOffset::create(EditKey, std::string_view group_id, const api::PartitionRef& at) {
   live_ = true;
   group_hash_ = hash64(weir::as_bytes(group_id));
   at_ = at;
@@ -35,7 +35,7 @@ const GroupOffset* OffsetTable::find(Slot group, Slot partition) const {
   return slot == kNoSlot ? nullptr : &offsets_[slot];
 }
 
-void OffsetTable::set(Ledger& ledger, Slot group, Slot partition, const PartitionRef& at,
+void OffsetTable::set(Ledger& ledger, Slot group, Slot partition, const api::PartitionRef& at,
                       OffsetValues values) {
   Slot slot = find_slot(group, partition);
   if (slot != kNoSlot) {

@@ -2,15 +2,17 @@
 //
 // Found by group and partition; a member of the lists of its group (fetched whole, deleted with the
 // group) and of its partition (deleted with the topic).
+//
+// Tests: offsets_test.cc.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/hash.h"
 #include "base/ids.h"
-#include "state/catalog.h"
 #include "state/groups/group_table.h"
 #include "state/ledger.h"
 #include "state/partitions/partition.h"
@@ -24,7 +26,7 @@ struct OffsetValues {
   std::int64_t offset = 0;
   std::int32_t leader_epoch = -1;
   std::int64_t commit_ms = 0;
-  /// Of the entry that holds the commit.
+  /// The position of the entry that holds the commit.
   Position committed_at;
   std::string metadata;
 };
@@ -33,11 +35,11 @@ class GroupOffset {
  public:
   const OffsetValues* operator->() const { return &values_; }
   const OffsetValues& values() const { return values_; }
-  const PartitionRef& at() const { return at_; }
+  const api::PartitionRef& at() const { return at_; }
 
   bool live() const { return live_; }
   Hash128 hash() const;
-  void create(EditKey, std::string_view group, const PartitionRef& at);
+  void create(EditKey, std::string_view group, const api::PartitionRef& at);
   void set(EditKey, OffsetValues values) { values_ = std::move(values); }
   void remove(EditKey) { live_ = false; }
 
@@ -55,7 +57,7 @@ class GroupOffset {
  private:
   bool live_ = false;
   std::uint64_t group_hash_ = 0;
-  PartitionRef at_;
+  api::PartitionRef at_;
   OffsetValues values_;
 };
 
@@ -65,18 +67,19 @@ class OffsetTable {
 
   std::size_t count() const { return offsets_.used(); }
   std::uint64_t metadata_bytes() const { return metadata_bytes_; }
-  /// Null if there is none.
+  /// Finds a group's offset for a partition, or returns null.
   const GroupOffset* find(Slot group, Slot partition) const;
-  /// All of a group, in no order that means anything.
+  /// Visits all offsets of a group, in no particular order.
   template <class Visit>
   void visit(const Group& group, Visit&& visit) const {
     for (Slot slot = group.first_offset; slot != kNoSlot; slot = offsets_[slot].in_group.next)
       visit(offsets_[slot]);
   }
 
-  /// `at` is what lies in slot `partition`.
-  void set(Ledger& ledger, Slot group, Slot partition, const PartitionRef& at, OffsetValues values);
-  /// False if there is none.
+  /// Adds or replaces an offset. `at` and `partition` must name the same partition.
+  void set(Ledger& ledger, Slot group, Slot partition, const api::PartitionRef& at,
+           OffsetValues values);
+  /// Removes an offset, or returns false if there is none.
   bool remove(Ledger& ledger, Slot group, Slot partition);
   void forget_group(Ledger& ledger, Slot group);
   void forget_partition(Ledger& ledger, Slot partition);
@@ -91,7 +94,7 @@ class OffsetTable {
   Slab<GroupOffset> offsets_;
   SlotIndex by_pair_;
   std::uint64_t metadata_bytes_ = 0;
-  /// First offset of each partition, by its slot.
+  /// The head of each partition's list of offsets, indexed by the partition's slot.
   std::vector<Slot> first_of_partition_;
 };
 

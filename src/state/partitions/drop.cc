@@ -1,22 +1,28 @@
 #include "state/partitions/drop.h"
 
 namespace weir::state {
+namespace {
 
-void drop_below(Tables& tables, Slot partition, Offset start) {
-  tables.ledger.edit(tables.partitions[partition], [&](Partition& unit, EditKey key) {
-    unit.advance_start(key, start, [&](const Span& span) {
-      tables.objects.release(tables.ledger, span.object, span.bytes);
-      --tables.span_count;
-    });
+void end_span(FoldContext& context, const Span& span) {
+  ObjectTable& objects = context.tables.objects;
+  if (span.object.is_segment())
+    objects.set_segment_holds_ended(context.ledger(), objects.find_segment(span.object),
+                                    context.level);
+  objects.release(context.ledger(), span.object, span.bytes);
+  --context.tables.span_count;
+}
+
+}  // namespace
+
+void drop_below(FoldContext& context, Slot partition, Offset start) {
+  context.ledger().edit(context.tables.partitions[partition], [&](Partition& unit, EditKey key) {
+    unit.advance_start(key, start, [&](const Span& span) { end_span(context, span); });
   });
 }
 
-void drop_partition(Tables& tables, Slot partition) {
-  tables.ledger.edit(tables.partitions[partition], [&](Partition& unit, EditKey key) {
-    unit.remove(key, [&](const Span& span) {
-      tables.objects.release(tables.ledger, span.object, span.bytes);
-      --tables.span_count;
-    });
+void drop_partition(FoldContext& context, Slot partition) {
+  context.ledger().edit(context.tables.partitions[partition], [&](Partition& unit, EditKey key) {
+    unit.remove(key, [&](const Span& span) { end_span(context, span); });
   });
 }
 

@@ -1,15 +1,18 @@
 // Dropping spans: the partition loses them, their objects lose live bytes.
+//
+// Tests: log_test.cc and replace_test.cc.
 #pragma once
 
 #include "base/ids.h"
+#include "state/fold.h"
 #include "state/slab.h"
-#include "state/tables.h"
 
 namespace weir::state {
 
-/// `start` must lie between the partition's start and its end.
-void drop_below(Tables& tables, Slot partition, Offset start);
-/// The partition is gone; its slot is released by its topic.
-void drop_partition(Tables& tables, Slot partition);
+/// Moves the partition's start forward and drops the spans below it. `start` must lie between the
+/// present start and the end.
+void drop_below(FoldContext& context, Slot partition, Offset start);
+/// Removes a partition with all its spans. Its topic releases the slot.
+void drop_partition(FoldContext& context, Slot partition);
 
 }  // namespace weir::state

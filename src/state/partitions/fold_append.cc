@@ -1,10 +1,12 @@
 // AppendSpans: the one command of the produce path. One flush of thousands of partitions, in one
 // pass over its columns.
+#include <algorithm>
 #include <limits>
 
 #include "state/commands/append_spans.h"
 #include "state/fold.h"
 #include "state/limits.h"
+#include "state/producers/admission.h"
 
 namespace weir::state {
 namespace {
@@ -12,12 +14,12 @@ namespace {
 /// The object that holds the command's bytes.
 struct Source {
   ObjectId id;
-  /// In the table already: by an earlier command.
+  /// The segment has a slot already if an earlier command named it.
   Slot segment = kNoSlot;
   bool known = false;
-  /// Place of the next region.
+  /// The next region begins at this byte of the object.
   std::uint64_t next_byte = 0;
-  /// Of this command's spans that were accepted.
+  /// The total size of this command's accepted spans.
   std::uint64_t accepted_bytes = 0;
 };
 
@@ -28,43 +30,49 @@ std::uint64_t total_bytes(const std::vector<NewSpan>& spans) {
 }
 
 SegmentName name_of(const FoldContext& context, const command::AppendSpans& command) {
-  return {Position(static_cast<std::uint64_t>(command.segment_born_position)), context.incarnation,
+  return {Position(static_cast<std::uint64_t>(command.segment_born_position)),
+          context.writer_of(command.segment_writer),
           static_cast<std::uint64_t>(command.segment_counter)};
 }
 
-Refusal open_segment(FoldContext& context, const command::AppendSpans& command, Source& source) {
+api::Refusal open_segment(FoldContext& context, const command::AppendSpans& command,
+                          Source& source) {
   Tables& tables = context.tables;
   std::uint64_t total = total_bytes(context.spans);
   if (command.segment_counter < 0 || command.first_byte < 0 || command.segment_bytes <= 0 ||
       command.segment_bytes > kSegmentBytesMax || command.first_byte > command.segment_bytes) {
-    return Refusal::malformed;
+    return api::Refusal::malformed;
   }
   auto bytes = static_cast<std::uint64_t>(command.segment_bytes);
   source.next_byte = static_cast<std::uint64_t>(command.first_byte);
   SegmentName name = name_of(context, command);
   if (total > bytes - source.next_byte || name.born >= context.position())
-    return Refusal::malformed;
+    return api::Refusal::malformed;
   // Such a segment may be collected as an orphan at any moment (spec Orphans.tla).
-  if (name.born < tables.meta->horizon) return Refusal::born_before_horizon;
+  if (name.born < tables.meta->horizon) return api::Refusal::born_before_horizon;
   source.segment = tables.objects.find_segment(name);
   source.known = source.segment != kNoSlot;
   if (!source.known) {
     source.id = ObjectId::make(tables.meta->next_object, true);
-    return Refusal::none;
+    return api::Refusal::none;
   }
   const Segment& segment = tables.objects.segment(source.segment);
   source.id = segment.id();
   bool agrees = segment.bytes() == bytes && segment.live_bytes() + total <= bytes;
-  return agrees ? Refusal::none : Refusal::malformed;
+  return agrees ? api::Refusal::none : api::Refusal::malformed;
 }
 
-Refusal open_inline(FoldContext& context, const command::AppendSpans& command, Source& source) {
+api::Refusal open_inline(FoldContext& context, const command::AppendSpans& command,
+                         Source& source) {
   Tables& tables = context.tables;
   std::uint64_t total = total_bytes(context.spans);
   std::uint64_t section = context.entry.inline_bytes;
-  if (command.segment_born_position != -1 || command.inline_offset < 0) return Refusal::malformed;
-  source.next_byte = static_cast<std::uint64_t>(command.inline_offset);
-  if (source.next_byte > section || total > section - source.next_byte) return Refusal::malformed;
+  if (command.segment_born_position != -1 || command.inline_offset < 0)
+    return api::Refusal::malformed;
+  auto offset = static_cast<std::uint64_t>(command.inline_offset);
+  if (offset > context.inline_bytes || total > context.inline_bytes - offset)
+    return api::Refusal::malformed;
+  source.next_byte = context.inline_first + offset;
   if (context.inline_sequence) {
     source.id = ObjectId::make(*context.inline_sequence, false);
     source.known = tables.objects.knows(source.id);
@@ -72,11 +80,11 @@ Refusal open_inline(FoldContext& context, const command::AppendSpans& command, S
   if (source.known) {
     // Commands of one entry never share bytes, so that their sum fits the section.
     bool fits = tables.objects.inline_live_bytes(source.id) + total <= section;
-    return fits ? Refusal::none : Refusal::malformed;
+    return fits ? api::Refusal::none : api::Refusal::malformed;
   }
   source.id = ObjectId::make(
       tables.objects.place_inline(tables.meta->next_object, context.position()), false);
-  return Refusal::none;
+  return api::Refusal::none;
 }
 
 ItemOutcome append(FoldContext& context, const NewSpan& fresh, Source& source,
@@ -85,18 +93,21 @@ ItemOutcome append(FoldContext& context, const NewSpan& fresh, Source& source,
   Slot slot = tables.topics.partition_slot(fresh.at);
   if (slot == kNoSlot) {
     bool topic = tables.topics.find(fresh.at.topic) != nullptr;
-    return {topic ? Refusal::unknown_partition : Refusal::unknown_topic, 0};
+    return {topic ? api::Refusal::unknown_partition : api::Refusal::unknown_topic, 0};
   }
   Partition& partition = tables.partitions[slot];
   Offset base = partition.end();
   if (base.value > std::numeric_limits<std::int64_t>::max() - fresh.records)
-    return {Refusal::limit_reached, 0};
+    return {api::Refusal::limit_reached, 0};
   if (fresh.run) {
-    ItemOutcome judged = tables.producers.judge(slot, *fresh.run, fresh.records, base);
-    if (judged.refusal != Refusal::none) return judged;
-    tables.producers.accept(
-        context.ledger(), slot, *fresh.run,
-        {context.position(), ++producer_uses, base, fresh.records, fresh.batches});
+    ItemOutcome checked = admission_of(tables, slot, *fresh.run, fresh.records);
+    if (checked.refusal != api::Refusal::none) return checked;
+    accept_run(context, slot, *fresh.run,
+               {.position = context.position(),
+                .use = ++producer_uses,
+                .base = base,
+                .records = fresh.records,
+                .batches = fresh.batches});
   }
   Span span;
   span.base = base;
@@ -109,14 +120,14 @@ ItemOutcome append(FoldContext& context, const NewSpan& fresh, Source& source,
   context.ledger().edit(partition, [&](Partition& unit, EditKey key) { unit.append(key, span); });
   ++tables.span_count;
   source.accepted_bytes += fresh.bytes;
-  return {Refusal::none, base.value};
+  return {api::Refusal::none, base.value};
 }
 
 /// Enters the object, or its new live bytes, into the table.
 void close_source(FoldContext& context, const command::AppendSpans& command, Source& source) {
   Tables& tables = context.tables;
   if (source.id.is_segment()) {
-    // Also one of which nothing was accepted: the state then knows that it awaits deletion.
+    // A segment is entered even if no span was accepted, so that the state knows to delete it.
     if (!source.known) {
       source.segment =
           tables.objects.add_segment(context.ledger(), source.id, name_of(context, command),
@@ -143,11 +154,14 @@ void close_source(FoldContext& context, const command::AppendSpans& command, Sou
 
 void fold(FoldContext& context, const command::AppendSpans& command, Verdict& verdict) {
   if (!decode_spans(command.columns.view(), context.spans) || context.spans.empty())
-    return verdict.refuse(Refusal::malformed);
+    return verdict.refuse(api::Refusal::malformed);
+  auto resumes = [](const NewSpan& span) { return span.run && span.run->resumes; };
+  if (context.level < kLevel2 && std::ranges::any_of(context.spans, resumes))
+    return verdict.refuse(api::Refusal::malformed);
   Source source;
-  Refusal refusal = command.segment_born_position >= 0 ? open_segment(context, command, source)
-                                                       : open_inline(context, command, source);
-  if (refusal != Refusal::none) return verdict.refuse(refusal);
+  api::Refusal refusal = command.segment_born_position >= 0 ? open_segment(context, command, source)
+                                                            : open_inline(context, command, source);
+  if (refusal != api::Refusal::none) return verdict.refuse(refusal);
 
   Tables& tables = context.tables;
   std::uint64_t producer_uses = tables.meta->producer_uses;

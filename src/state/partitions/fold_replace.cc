@@ -33,7 +33,7 @@ std::optional<std::uint64_t> bytes_of(const Run& run) {
   std::int64_t offsets = 0;
   for (const auto& span : run.spans) {
     if (span.offsets < 1 || span.offsets > std::numeric_limits<std::int32_t>::max() ||
-        span.bytes < 1 || span.bytes > kSegmentBytesMax) {
+        span.bytes < 1 || span.bytes > kSegmentBytesMax || span.written_ms < -1) {
       return std::nullopt;
     }
     bytes += static_cast<std::uint64_t>(span.bytes);
@@ -43,27 +43,28 @@ std::optional<std::uint64_t> bytes_of(const Run& run) {
   return bytes;
 }
 
-Refusal check(FoldContext& context, const command::ReplaceSpans& command, SegmentName& name) {
+api::Refusal check(FoldContext& context, const command::ReplaceSpans& command, SegmentName& name) {
   if (command.segment_counter < 0 || command.segment_born_position < 0 || command.first_byte < 0 ||
       command.segment_bytes <= 0 || command.segment_bytes > kSegmentBytesMax ||
       command.runs.empty() || command.runs.size() > kSpansPerCommandMax) {
-    return Refusal::malformed;
+    return api::Refusal::malformed;
   }
-  name = {Position(static_cast<std::uint64_t>(command.segment_born_position)), context.incarnation,
+  name = {Position(static_cast<std::uint64_t>(command.segment_born_position)),
+          context.writer_of(command.segment_writer),
           static_cast<std::uint64_t>(command.segment_counter)};
-  if (name.born >= context.position()) return Refusal::malformed;
+  if (name.born >= context.position()) return api::Refusal::malformed;
   std::uint64_t end = static_cast<std::uint64_t>(command.first_byte);
   for (const Run& run : command.runs) {
     std::optional<std::uint64_t> bytes = bytes_of(run);
-    if (!bytes) return Refusal::malformed;
+    if (!bytes) return api::Refusal::malformed;
     end += *bytes;
   }
-  if (end > static_cast<std::uint64_t>(command.segment_bytes)) return Refusal::malformed;
+  if (end > static_cast<std::uint64_t>(command.segment_bytes)) return api::Refusal::malformed;
   // Such a segment may be collected as an orphan at any moment (spec Orphans.tla).
-  if (name.born < context.tables.meta->horizon) return Refusal::born_before_horizon;
+  if (name.born < context.tables.meta->horizon) return api::Refusal::born_before_horizon;
   // One command names all regions of such a segment.
-  if (context.tables.objects.find_segment(name) != kNoSlot) return Refusal::malformed;
-  return Refusal::none;
+  if (context.tables.objects.find_segment(name) != kNoSlot) return api::Refusal::malformed;
+  return api::Refusal::none;
 }
 
 std::vector<Span> spans_of(const Run& run, const Target& target, LeaderEpoch epoch) {
@@ -79,6 +80,7 @@ std::vector<Span> spans_of(const Run& run, const Target& target, LeaderEpoch epo
     span.first_byte = static_cast<std::uint32_t>(at);
     span.max_timestamp_ms = merged.max_timestamp_ms;
     span.epoch = epoch;
+    span.written_ms = merged.written_ms;
     base = span.end();
     at += span.bytes;
     spans.push_back(span);
@@ -86,19 +88,21 @@ std::vector<Span> spans_of(const Run& run, const Target& target, LeaderEpoch epo
   return spans;
 }
 
-Refusal replace(FoldContext& context, const Run& run, Target& target) {
+api::Refusal replace(FoldContext& context, const Run& run, Target& target) {
   Tables& tables = context.tables;
-  PartitionRef at{run.topic_id, PartitionIndex(run.partition)};
+  api::PartitionRef at{run.topic_id, PartitionIndex(run.partition)};
   Slot slot = tables.topics.partition_slot(at);
-  if (slot == kNoSlot) return Refusal::unknown_partition;
+  if (slot == kNoSlot) return api::Refusal::unknown_partition;
+  if (!context.settings_guards_hold(*tables.topics.find(run.topic_id), run))
+    return api::Refusal::guard_mismatch;
   Partition& partition = tables.partitions[slot];
   Offset base(run.base_offset), end(run.end_offset);
   std::optional<Hash128> present = partition.spans().digest_of(base, end);
   Hash128 seen;
   seen.low = static_cast<std::uint64_t>(run.old_digest_low);
   seen.high = static_cast<std::uint64_t>(run.old_digest_high);
-  if (!present || *present != seen) return Refusal::guard_mismatch;
-  if (run.compacted_to > partition.end().value) return Refusal::offset_out_of_range;
+  if (!present || *present != seen) return api::Refusal::guard_mismatch;
+  if (run.compacted_to > partition.end().value) return api::Refusal::offset_out_of_range;
   // Its batches hold their own epochs; the span says the last of them.
   LeaderEpoch epoch;
   partition.spans().visit_from(base, [&](const Span& span) {
@@ -107,25 +111,28 @@ Refusal replace(FoldContext& context, const Run& run, Target& target) {
   });
   std::vector<Span> fresh = spans_of(run, target, epoch);
   // The start lies in the first span, always.
-  if (fresh.front().end() <= partition.start()) return Refusal::guard_mismatch;
+  if (fresh.front().end() <= partition.start()) return api::Refusal::guard_mismatch;
   std::vector<Span> old;
   context.ledger().edit(partition, [&](Partition& unit, EditKey key) {
     unit.replace(key, base, end, fresh, [&](const Span& span) { old.push_back(span); });
+    for (const Span& span : fresh)
+      if (context.level >= kLevel2 && span.max_timestamp_ms > unit.max_timestamp_ms())
+        unit.set_max_timestamp(key, span.max_timestamp_ms);
     if (run.compacted_to > unit.compacted_to().value)
       unit.set_compacted_to(key, Offset(run.compacted_to));
   });
   for (const Span& span : old) tables.objects.release(context.ledger(), span.object, span.bytes);
   tables.span_count = tables.span_count - old.size() + fresh.size();
   for (const Span& span : fresh) target.live_bytes += span.bytes;
-  return Refusal::none;
+  return api::Refusal::none;
 }
 
 }  // namespace
 
 void fold(FoldContext& context, const command::ReplaceSpans& command, Verdict& verdict) {
   SegmentName name;
-  Refusal refusal = check(context, command, name);
-  if (refusal != Refusal::none) return verdict.refuse(refusal);
+  api::Refusal refusal = check(context, command, name);
+  if (refusal != api::Refusal::none) return verdict.refuse(refusal);
   Tables& tables = context.tables;
   Target target;
   target.id = ObjectId::make(tables.meta->next_object, true);
@@ -134,12 +141,13 @@ void fold(FoldContext& context, const command::ReplaceSpans& command, Verdict& v
   for (const Run& run : command.runs) {
     const bool follows = refused != nullptr && run.topic_id == refused->topic_id &&
                          run.partition == refused->partition;
-    const Refusal outcome = follows ? Refusal::guard_mismatch : replace(context, run, target);
+    const api::Refusal outcome =
+        follows ? api::Refusal::guard_mismatch : replace(context, run, target);
     verdict.item(outcome);
-    refused = outcome == Refusal::none ? nullptr : &run;
+    refused = outcome == api::Refusal::none ? nullptr : &run;
     target.next_byte += *bytes_of(run);
   }
-  // Also if nothing was accepted: the state then knows that the segment awaits deletion.
+  // The segment is entered even if no run was accepted, so that the state knows to delete it.
   Slot slot = tables.objects.add_segment(context.ledger(), target.id, name,
                                          static_cast<std::uint64_t>(command.segment_bytes));
   tables.objects.set_segment_final(context.ledger(), slot);

@@ -28,6 +28,7 @@ Hash128 Segment::hash() const {
   words.add(id_.value).add(name_.born.value).add(name_.writer).add(name_.counter);
   words.add(bytes_).add(live_bytes_);
   if (final_) words.add(std::uint64_t{1});
+  if (holds_ended_) words.add(std::uint64_t{2});
   return words.finish(UnitKind::segment);
 }
 
@@ -130,6 +131,15 @@ Slot ObjectTable::add_segment(Ledger& ledger, ObjectId id, const SegmentName& na
 
 void ObjectTable::set_segment_final(Ledger& ledger, Slot slot) {
   ledger.edit(segments_[slot], [](Segment& unit, EditKey key) { unit.set_final(key); });
+}
+
+void ObjectTable::set_segment_holds_ended(Ledger& ledger, Slot slot, FeatureLevel level) {
+  Segment& segment = segments_[slot];
+  if (level < kLevel2) {
+    segment.ended_at_level_1 = true;
+  } else if (!segment.holds_ended()) {
+    ledger.edit(segment, [](Segment& unit, EditKey key) { unit.set_holds_ended(key); });
+  }
 }
 
 void ObjectTable::set_segment_live(Ledger& ledger, Slot slot, std::uint64_t live_bytes) {

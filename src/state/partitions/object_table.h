@@ -6,6 +6,8 @@
 // after their last span until a command says that the object is deleted.
 //
 // Deletion of segments is decided elsewhere; the table only lists those that nothing names.
+//
+// Tests: log_test.cc and replace_test.cc.
 #pragma once
 
 #include <array>
@@ -44,8 +46,10 @@ class Segment {
   bool live() const { return live_; }
   Hash128 hash() const;
 
-  /// Its regions hold final offsets and leader epochs: written by a merge, not by a flush.
+  /// Whether the regions hold final offsets and leader epochs, as after a merge but not a flush.
   bool is_final() const { return final_; }
+  /// Whether retention or a deletion has ended records in the segment. This is kept from level 2.
+  bool holds_ended() const { return holds_ended_; }
 
   void create(EditKey, ObjectId id, const SegmentName& name, std::uint64_t bytes) {
     live_ = true;
@@ -54,14 +58,18 @@ class Segment {
     bytes_ = bytes;
   }
   void set_final(EditKey) { final_ = true; }
+  void set_holds_ended(EditKey) { holds_ended_ = true; }
   void set_live_bytes(EditKey, std::uint64_t bytes) { live_bytes_ = bytes; }
   void remove(EditKey) { live_ = false; }
 
   SnapshotMark mark;
+  /// At level 1 this stands in for `holds_ended`. It is not part of the state.
+  bool ended_at_level_1 = false;
 
  private:
   bool live_ = false;
   bool final_ = false;
+  bool holds_ended_ = false;
   ObjectId id_;
   SegmentName name_;
   std::uint64_t bytes_ = 0;
@@ -78,7 +86,7 @@ struct InlineObject {
 struct InlineChunk {
   static constexpr std::uint64_t kObjects = 256;
 
-  /// Of its first object; the others are stored as differences.
+  /// The position of the chunk's first object; the others store their distance from it.
   Position base;
   std::uint32_t live = 0;
   SnapshotMark mark;
@@ -113,10 +121,10 @@ class ObjectTable {
   // --- inline objects ---
   /// The first sequence number at or after `next` that can hold an object at this position.
   std::uint64_t place_inline(std::uint64_t next, Position position) const;
-  /// `sequence` from place_inline; `bytes` > 0.
+  /// Adds an inline object. `sequence` comes from `place_inline`, and `bytes` must not be 0.
   void add_inline(Ledger& ledger, std::uint64_t sequence, Position position,
                   std::uint64_t nonce_tag, std::uint32_t bytes);
-  /// More spans of the same entry.
+  /// Adds the bytes of further spans of the same entry.
   void grow_inline(Ledger& ledger, std::uint64_t sequence, std::uint32_t bytes);
   std::uint64_t inline_bytes_live() const { return inline_bytes_live_; }
   std::size_t inline_count() const { return inline_count_; }
@@ -128,26 +136,27 @@ class ObjectTable {
   const Segment& segment(Slot slot) const { return segments_[slot]; }
   Slot add_segment(Ledger& ledger, ObjectId id, const SegmentName& name, std::uint64_t bytes);
   void set_segment_final(Ledger& ledger, Slot slot);
+  void set_segment_holds_ended(Ledger& ledger, Slot slot, FeatureLevel level);
   void set_segment_live(Ledger& ledger, Slot slot, std::uint64_t live_bytes);
-  /// Only one that nothing names.
+  /// Forgets a segment, which no span may name any more.
   void remove_segment(Ledger& ledger, Slot slot);
   std::size_t segment_count() const { return segments_.used(); }
   /// Sequence numbers of the segments that no span names.
   const std::set<std::uint64_t>& awaiting_deletion() const { return awaiting_; }
 
   // --- both ---
-  /// A span of the object is gone.
+  /// Subtracts a dropped span from the live bytes of its object.
   void release(Ledger& ledger, ObjectId id, std::uint32_t bytes);
   ObjectRef describe(ObjectId id) const;
   bool knows(ObjectId id) const;
-  /// Of an inline object that is known.
+  /// Returns the bytes that spans name in an inline object, which must be known.
   std::uint32_t inline_live_bytes(ObjectId id) const;
 
   // --- for snapshots ---
   Slab<Segment>& segments() { return segments_; }
-  /// By sequence number / InlineChunk::kObjects; all of them hold a live object.
+  /// The chunks are keyed by sequence number / InlineChunk::kObjects. Each holds a live object.
   const std::map<std::uint64_t, std::unique_ptr<InlineChunk>>& chunks() const { return chunks_; }
-  /// As add_inline, into a chunk with the base that it had.
+  /// Adds an inline object from a snapshot, giving its chunk the base that it had.
   void restore_inline(Ledger& ledger, std::uint64_t sequence, Position chunk_base,
                       Position position, const InlineObject& object);
 

@@ -2,11 +2,13 @@
 //
 // Invariants: spans are dense from at or below `start` to `end` (or there is none, and start =
 // end); `bytes` is the sum of their bytes, `spans_digest` of their hashes.
+//
+// Tests: log_test.cc and replace_test.cc.
 #pragma once
 
 #include <cstdint>
 
-#include "state/catalog.h"
+#include "api/catalog.h"
 #include "state/partitions/span_list.h"
 #include "state/slab.h"
 #include "state/unit.h"
@@ -15,29 +17,28 @@ namespace weir::state {
 
 class Partition {
  public:
-  const PartitionRef& ref() const { return ref_; }
+  const api::PartitionRef& ref() const { return ref_; }
   Offset start() const { return start_; }
   Offset end() const { return end_; }
   std::uint64_t bytes() const { return bytes_; }
   std::int64_t max_timestamp_ms() const { return max_timestamp_ms_; }
-  /// Everything below is clean of older values of a key; -1 if it was never compacted.
+  /// Below this offset no key has an older value left; -1 if the partition was never compacted.
   Offset compacted_to() const { return compacted_to_; }
   const SpanList& spans() const { return spans_; }
 
   bool live() const { return live_; }
   Hash128 hash() const;
 
-  void create(EditKey, const PartitionRef& ref) {
+  void create(EditKey, const api::PartitionRef& ref) {
     ref_ = ref;
     live_ = true;
   }
-  /// For a snapshot: an empty partition that begins at `start`.
-  void restore(EditKey, Offset start, Offset first_base, std::int64_t max_timestamp_ms) {
+  /// Sets the bounds of an empty partition before a snapshot's spans are appended to it.
+  void restore(EditKey, Offset start, Offset first_base) {
     start_ = start;
     end_ = first_base;
-    max_timestamp_ms_ = max_timestamp_ms;
   }
-  /// `span.base` must be the end.
+  /// Appends a span, which must begin at the partition's end.
   void append(EditKey key, const Span& span) {
     ENSURE(span.base == end_);
     spans_.append(key, span);
@@ -46,7 +47,7 @@ class Partition {
     end_ = span.end();
     if (span.max_timestamp_ms > max_timestamp_ms_) max_timestamp_ms_ = span.max_timestamp_ms;
   }
-  /// Spans wholly below are dropped, and told.
+  /// Moves the start, drops the spans that lie wholly below it, and calls `dropped` for each.
   template <class Dropped>
   void advance_start(EditKey key, Offset start, Dropped&& dropped) {
     ENSURE(start >= start_);
@@ -73,8 +74,9 @@ class Partition {
       bytes_ += span.bytes;
     }
   }
+  void set_max_timestamp(EditKey, std::int64_t ms) { max_timestamp_ms_ = ms; }
   void set_compacted_to(EditKey, Offset to) { compacted_to_ = to; }
-  /// Everything is gone; all spans are told.
+  /// Removes the partition and calls `dropped` for each of its spans.
   template <class Dropped>
   void remove(EditKey key, Dropped&& dropped) {
     spans_.drop_below(key, end_, dropped);
@@ -89,7 +91,7 @@ class Partition {
 
  private:
   bool live_ = false;
-  PartitionRef ref_;
+  api::PartitionRef ref_;
   Offset start_;
   Offset end_;
   std::uint64_t bytes_ = 0;

@@ -17,7 +17,7 @@ class Replace : public ::testing::Test {
  protected:
   Replace() : topic_(cluster_.add_topic("t", 2)) {}
 
-  PartitionRef at(std::int32_t partition) { return {topic_, PartitionIndex(partition)}; }
+  api::PartitionRef at(std::int32_t partition) { return {topic_, PartitionIndex(partition)}; }
   /// `count` entries with a span of 3 records for both partitions.
   void fill(int count) {
     for (int i = 0; i < count; ++i)
@@ -67,7 +67,7 @@ TEST_F(Replace, puts_merged_spans_in_place_and_frees_the_old_objects) {
   fill(4);
   EXPECT_EQ(cluster_.state().counts().inline_objects, 4u);
   EXPECT_EQ(propose({run(0, 0, 12), run(1, 0, 6)}),
-            (std::vector<ItemOutcome>{{Refusal::none, 0}, {Refusal::none, 0}}));
+            (std::vector<ItemOutcome>{{api::Refusal::none, 0}, {api::Refusal::none, 0}}));
   ASSERT_EQ(spans(0).size(), 1u);
   EXPECT_EQ(spans(0)[0].records, 12);
   EXPECT_EQ(spans(0)[0].first_byte, 64u);
@@ -91,9 +91,10 @@ TEST_F(Replace, of_spans_that_have_changed_since_is_refused_alone) {
   advance.partitions.push_back({topic_, 0, 4, -1, -1});
   cluster_.propose(advance);
   EXPECT_EQ(propose({stale, good}),
-            (std::vector<ItemOutcome>{{Refusal::guard_mismatch, 0}, {Refusal::none, 0}}));
-  EXPECT_EQ(propose({good})[0].refusal, Refusal::guard_mismatch) << "merged before";
-  EXPECT_EQ(propose({run(1, 1, 6)})[0].refusal, Refusal::guard_mismatch) << "no bounds of spans";
+            (std::vector<ItemOutcome>{{api::Refusal::guard_mismatch, 0}, {api::Refusal::none, 0}}));
+  EXPECT_EQ(propose({good})[0].refusal, api::Refusal::guard_mismatch) << "merged before";
+  EXPECT_EQ(propose({run(1, 1, 6)})[0].refusal, api::Refusal::guard_mismatch)
+      << "no bounds of spans";
   // Each command entered its segment, also the ones of which nothing was accepted.
   std::size_t awaiting = 0;
   cluster_.state().visit_awaiting_deletion([&](const ObjectRef&) { return ++awaiting > 0; });
@@ -101,15 +102,15 @@ TEST_F(Replace, of_spans_that_have_changed_since_is_refused_alone) {
   command::DeleteTopics remove{.topic_ids = {topic_}};
   auto late = run(0, 6, 12);
   cluster_.propose(remove);
-  EXPECT_EQ(propose({late})[0].refusal, Refusal::unknown_partition);
+  EXPECT_EQ(propose({late})[0].refusal, api::Refusal::unknown_partition);
 }
 
 TEST_F(Replace, behind_a_refused_run_of_its_partition_is_refused_too) {
   fill(4);
   auto stale = run(0, 0, 6);
   stale.old_digest_low += 1;
-  const ItemOutcome refused{Refusal::guard_mismatch, 0};
-  const ItemOutcome accepted{Refusal::none, 0};
+  const ItemOutcome refused{api::Refusal::guard_mismatch, 0};
+  const ItemOutcome accepted{api::Refusal::none, 0};
   EXPECT_EQ(propose({stale, run(0, 6, 9), run(0, 9, 12), run(1, 0, 6)}),
             (std::vector<ItemOutcome>{refused, refused, refused, accepted}));
   EXPECT_EQ(spans(0).size(), 4u);
@@ -123,9 +124,9 @@ TEST_F(Replace, keeps_the_start_within_the_first_span) {
   cluster_.propose(advance);
   auto split = run(0, 0, 6);
   split.spans = {{2, 100, 7}, {4, 100, 7}};
-  EXPECT_EQ(propose({split})[0].refusal, Refusal::guard_mismatch);
+  EXPECT_EQ(propose({split})[0].refusal, api::Refusal::guard_mismatch);
   split.spans = {{3, 100, 7}, {3, 100, 7}};
-  EXPECT_EQ(propose({split})[0].refusal, Refusal::none);
+  EXPECT_EQ(propose({split})[0].refusal, api::Refusal::none);
   EXPECT_EQ(spans(0).size(), 2u);
 }
 
@@ -133,26 +134,26 @@ TEST_F(Replace, that_does_not_add_up_is_malformed) {
   fill(2);
   auto wrong = command({run(0, 0, 6)});
   wrong.runs[0].spans[0].offsets = 5;
-  EXPECT_EQ(cluster_.propose(wrong).refusal, Refusal::malformed);
+  EXPECT_EQ(cluster_.propose(wrong).refusal, api::Refusal::malformed);
   wrong = command({run(0, 0, 6)});
   wrong.segment_bytes = 563;
-  EXPECT_EQ(cluster_.propose(wrong).refusal, Refusal::malformed);
+  EXPECT_EQ(cluster_.propose(wrong).refusal, api::Refusal::malformed);
   wrong = command({run(0, 0, 6)});
   wrong.segment_born_position += 5;
-  EXPECT_EQ(cluster_.propose(wrong).refusal, Refusal::malformed);
-  EXPECT_EQ(cluster_.propose(command({})).refusal, Refusal::malformed);
+  EXPECT_EQ(cluster_.propose(wrong).refusal, api::Refusal::malformed);
+  EXPECT_EQ(cluster_.propose(command({})).refusal, api::Refusal::malformed);
   auto twice = command({run(0, 0, 6)});
-  EXPECT_EQ(cluster_.propose(twice).refusal, Refusal::none);
+  EXPECT_EQ(cluster_.propose(twice).refusal, api::Refusal::none);
   twice.runs = {run(1, 0, 6)};
-  EXPECT_EQ(cluster_.propose(twice).refusal, Refusal::malformed);
+  EXPECT_EQ(cluster_.propose(twice).refusal, api::Refusal::malformed);
 }
 
 TEST_F(Replace, in_the_middle_of_long_partitions_survives_a_snapshot) {
   fill(200);
   for (std::int64_t base = 0; base + 30 <= 600; base += 60)
-    ASSERT_EQ(propose({run(0, base, base + 30)})[0].refusal, Refusal::none);
-  ASSERT_EQ(propose({run(0, 3, 480)})[0].refusal, Refusal::guard_mismatch);
-  ASSERT_EQ(propose({run(0, 30, 480)})[0].refusal, Refusal::none);
+    ASSERT_EQ(propose({run(0, base, base + 30)})[0].refusal, api::Refusal::none);
+  ASSERT_EQ(propose({run(0, 3, 480)})[0].refusal, api::Refusal::guard_mismatch);
+  ASSERT_EQ(propose({run(0, 30, 480)})[0].refusal, api::Refusal::none);
   std::int64_t next = 0;
   for (const SpanInfo& span : spans(0)) {
     ASSERT_EQ(span.base.value, next);
@@ -161,7 +162,7 @@ TEST_F(Replace, in_the_middle_of_long_partitions_survives_a_snapshot) {
   EXPECT_EQ(next, 600);
   auto compacted = run(0, 480, 510);
   compacted.compacted_to = 505;
-  ASSERT_EQ(propose({compacted})[0].refusal, Refusal::none);
+  ASSERT_EQ(propose({compacted})[0].refusal, api::Refusal::none);
   SnapshotWriter writer(cluster_.state());
   while (!writer.step(10)) {
   }
@@ -182,12 +183,12 @@ TEST_F(Replace, a_guarded_start_moves_only_if_nothing_changed) {
   fill(2);
   command::AdvanceStart advance;
   advance.partitions.push_back({topic_, 0, 3, 1, -1});
-  EXPECT_EQ(cluster_.propose(advance).items[0].refusal, Refusal::guard_mismatch);
+  EXPECT_EQ(cluster_.propose(advance).items[0].refusal, api::Refusal::guard_mismatch);
   advance.partitions[0].guard_start = 0;
   advance.partitions[0].guard_config_version = 7;
-  EXPECT_EQ(cluster_.propose(advance).items[0].refusal, Refusal::guard_mismatch);
+  EXPECT_EQ(cluster_.propose(advance).items[0].refusal, api::Refusal::guard_mismatch);
   advance.partitions[0].guard_config_version = 0;
-  EXPECT_EQ(cluster_.propose(advance).items[0].refusal, Refusal::none);
+  EXPECT_EQ(cluster_.propose(advance).items[0].refusal, api::Refusal::none);
   EXPECT_EQ(cluster_.state().partition(at(0))->start, Offset(3));
 }
 

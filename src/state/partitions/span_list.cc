@@ -9,8 +9,8 @@
 namespace weir::state {
 namespace {
 
-/// Head, epoch, object, bytes, place and timestamp.
-constexpr std::size_t kSpanBytesMax = 6 * kVarintBytesMax;
+/// An encoded span holds at most a date, head, epoch, object, size, place and timestamp.
+constexpr std::size_t kSpanBytesMax = 1 + 7 * kVarintBytesMax;
 /// Memory of a block grows in steps of this.
 constexpr std::size_t kGrowBytes = 48;
 
@@ -21,6 +21,7 @@ Hash128 Span::hash() const {
   words.add(base.value).add(std::uint64_t{bytes} << 32 | static_cast<std::uint32_t>(records));
   words.add(object.value).add(max_timestamp_ms);
   words.add(std::uint64_t{first_byte} << 32 | static_cast<std::uint32_t>(epoch.value));
+  if (written_ms >= 0) words.add(written_ms);
   return words.finish(UnitKind::span);
 }
 
@@ -63,6 +64,11 @@ void SpanList::Block::append(const Span& span, Tail& tail) {
   ENSURE(count == 0 || span.base == end);
   std::array<std::byte, kSpanBytesMax> buffer;
   std::size_t size = 0;
+  // Few spans carry a date. It is announced by 0, which no head is.
+  if (span.written_ms >= 0) {
+    put_varint(buffer, size, 0);
+    put_varint(buffer, size, static_cast<std::uint64_t>(span.written_ms));
+  }
   // Almost every span has the epoch of the one before and a younger object of the same kind.
   bool regular = span.epoch.value == tail.epoch && span.object >= tail.object &&
                  span.object.is_segment() == tail.object.is_segment();
@@ -115,6 +121,11 @@ std::uint64_t SpanList::Cursor::varint() {
 const Span& SpanList::Cursor::next() {
   span_.base = span_.end();
   std::uint64_t head = varint();
+  span_.written_ms = -1;
+  if (head == 0) {
+    span_.written_ms = static_cast<std::int64_t>(varint());
+    head = varint();
+  }
   span_.records = static_cast<std::int32_t>(head >> 1);
   ObjectId previous = span_.object;
   if ((head & 1) == 0) {

@@ -40,6 +40,8 @@ struct Span {
   std::uint32_t first_byte = 0;
   std::int64_t max_timestamp_ms = -1;
   LeaderEpoch epoch;
+  /// The date that a rewrite carried over for records without a usable timestamp; -1 if none.
+  std::int64_t written_ms = -1;
 
   Offset end() const { return Offset(base.value + records); }
   Hash128 hash() const;
@@ -51,7 +53,7 @@ class SpanList {
   std::uint32_t count() const { return count_; }
   bool empty() const { return count_ == 0; }
 
-  /// `span` must begin where the last one ends, and have at least one record.
+  /// Appends a span, which must begin where the last one ends and have at least one record.
   void append(EditKey, const Span& span);
   /// Removes the spans that end at or before `start`, telling `dropped` of each in order.
   template <class Dropped>
@@ -87,7 +89,8 @@ class SpanList {
                Replaced&& replaced) {
     std::vector<Span> spans;
     std::size_t first = block_of(base);
-    // The block before is taken along if it is not full, so that merging leaves no crumbs.
+    // A preceding block that is less than half full is rewritten too, so that small ones do not
+    // pile up.
     if (first > 0 && blocks_[first - 1].count < kBlockSpans / 2) --first;
     std::size_t last = first;
     bool placed = false;
@@ -105,8 +108,8 @@ class SpanList {
     set_blocks(key, first, last, spans);
   }
 
-  /// From the span that holds `from` on (or the first, if `from` lies below it), until `visit`
-  /// returns false.
+  /// Visits spans from the one that holds `from` (or the first, if `from` lies below it), until
+  /// `visit` returns false.
   template <class Visit>
   void visit_from(Offset from, Visit&& visit) const {
     for (std::size_t at = block_of(from); at < blocks_.size(); ++at) {
@@ -115,7 +118,7 @@ class SpanList {
       if (!more) return;
     }
   }
-  /// The spans with at least this max timestamp; whole blocks below it are passed over.
+  /// Visits the spans with at least this max timestamp, skipping whole blocks below it.
   template <class Visit>
   void visit_with_timestamp(std::int64_t timestamp_ms, Visit&& visit) const {
     for (const Block& block : blocks_) {
@@ -125,7 +128,7 @@ class SpanList {
       if (!more) return;
     }
   }
-  /// Requires a span.
+  /// Returns the greatest timestamp of any span. The list must not be empty.
   std::int64_t max_timestamp_ms() const;
   /// Sum of the hashes of the spans from `base` to `end`; nothing if these are not bounds of spans.
   std::optional<Hash128> digest_of(Offset base, Offset end) const;
@@ -142,7 +145,7 @@ class SpanList {
   };
 
   struct Block {
-    /// Of the first span, and the end of the last.
+    /// The block covers the offsets from `base` up to, but not including, `end`.
     Offset base;
     Offset end;
     std::int64_t max_timestamp_ms = 0;

@@ -19,9 +19,9 @@ class ProducerInfoTest : public ::testing::Test {
   void append(std::int64_t producer, std::int16_t epoch, std::int32_t sequence, std::int64_t ms) {
     NewSpan span = run_span(topic_, 0, 2, run_of(producer, epoch, sequence));
     span.max_timestamp_ms = ms;
-    ASSERT_EQ(cluster_.append({span}).at(0).refusal, Refusal::none);
+    ASSERT_EQ(cluster_.append({span}).at(0).refusal, api::Refusal::none);
   }
-  std::vector<ProducerInfo> told() {
+  std::vector<api::ProducerInfo> told() {
     return cluster_.state().producers({topic_, PartitionIndex(0)});
   }
   Cluster cluster_;
@@ -51,7 +51,7 @@ TEST_F(ProducerInfoTest, a_producer_whose_records_are_deleted_has_no_timestamp) 
   append(4, 0, 0, 2'000);
   command::AdvanceStart advance;
   advance.partitions.push_back({topic_, 0, 2});
-  ASSERT_EQ(cluster_.propose(advance).refusal, Refusal::none);
+  ASSERT_EQ(cluster_.propose(advance).refusal, api::Refusal::none);
   const auto producers = told();
   ASSERT_EQ(producers.size(), 2u);
   EXPECT_EQ(producers[0].last_timestamp_ms, 2'000);

@@ -31,6 +31,7 @@ Hash128 Sequences::hash() const {
     words.add(static_cast<std::uint64_t>(run.first_sequence) << 32 |
               static_cast<std::uint32_t>(run.records));
   }
+  if (runs_.resumed()) words.add(std::uint64_t{1});
   return words.finish(UnitKind::sequences);
 }
 
@@ -47,17 +48,14 @@ Slot ProducerTable::find_sequences(Slot partition, Slot producer) const {
   });
 }
 
-const Producer* ProducerTable::find(ProducerId id) const {
-  Slot slot = find_producer(id);
-  return slot == kNoSlot ? nullptr : &producers_[slot];
-}
+const Producer* ProducerTable::find(ProducerId id) const { return at(find_producer(id)); }
 
-ItemOutcome ProducerTable::judge(Slot partition, const ProducerRun& run, std::int32_t records,
+ItemOutcome ProducerTable::check(Slot partition, const ProducerRun& run, std::int32_t records,
                                  Offset end) const {
   Slot owner = find_producer(run.producer);
   Slot slot = owner == kNoSlot ? kNoSlot : find_sequences(partition, owner);
-  if (slot == kNoSlot) return RunMemory().judge(run, records, end);
-  return sequences_[slot].runs().judge(run, records, end);
+  if (slot == kNoSlot) return RunMemory().check(run, records, end);
+  return sequences_[slot].runs().check(run, records, end);
 }
 
 // --- changing ---
@@ -66,7 +64,7 @@ void ProducerTable::accept(Ledger& ledger, Slot partition, const ProducerRun& ru
                            const Accepted& accepted) {
   Slot owner = find_producer(run.producer);
   if (owner == kNoSlot) {
-    if (producers_.used() >= producers_max_) remove_producer(ledger, oldest_);
+    if (full()) remove_producer(ledger, oldest_);
     owner = add_producer(ledger, run.producer);
   }
   Slot slot = find_sequences(partition, owner);
@@ -177,7 +175,7 @@ void ProducerTable::link_youngest(Slot slot) {
 
 bool ProducerTable::restore_producer(Ledger& ledger, ProducerId id, Position last_position,
                                      std::uint64_t last_use) {
-  if (find_producer(id) != kNoSlot || producers_.used() >= producers_max_) return false;
+  if (find_producer(id) != kNoSlot || full()) return false;
   Slot slot = add_producer(ledger, id);
   ledger.edit(producers_[slot],
               [&](Producer& unit, EditKey key) { unit.use(key, last_position, last_use); });

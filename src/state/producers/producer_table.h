@@ -24,7 +24,7 @@ class Producer {
  public:
   ProducerId id() const { return id_; }
   Position last_position() const { return last_position_; }
-  /// Number of its last accepted run among all of the cluster.
+  /// The number of the producer's last accepted run, counted over all runs of the cluster.
   std::uint64_t last_use() const { return last_use_; }
 
   bool live() const { return live_; }
@@ -40,7 +40,7 @@ class Producer {
   void remove(EditKey) { live_ = false; }
 
   SnapshotMark mark;
-  /// The list of its Sequences, and its place in the order of last use.
+  /// These link to the producer's first Sequences and to its neighbours in the order of last use.
   Slot first = kNoSlot;
   Slot older = kNoSlot;
   Slot younger = kNoSlot;
@@ -54,13 +54,13 @@ class Producer {
 
 class Sequences {
  public:
-  const PartitionRef& at() const { return at_; }
+  const api::PartitionRef& at() const { return at_; }
   ProducerId producer() const { return producer_; }
   const RunMemory& runs() const { return runs_; }
 
   bool live() const { return live_; }
   Hash128 hash() const;
-  void create(EditKey, const PartitionRef& at, ProducerId producer) {
+  void create(EditKey, const api::PartitionRef& at, ProducerId producer) {
     live_ = true;
     at_ = at;
     producer_ = producer;
@@ -81,7 +81,7 @@ class Sequences {
 
  private:
   bool live_ = false;
-  PartitionRef at_;
+  api::PartitionRef at_;
   ProducerId producer_;
   RunMemory runs_;
 };
@@ -94,8 +94,13 @@ class ProducerTable {
   std::size_t producer_count() const { return producers_.used(); }
   std::size_t sequences_count() const { return sequences_.used(); }
   const Producer* find(ProducerId id) const;
-  /// As RunMemory::judge, also where the partition has no state for the producer.
-  ItemOutcome judge(Slot partition, const ProducerRun& run, std::int32_t records, Offset end) const;
+  /// These walk the producers from the longest idle one, and return null at the end.
+  const Producer* longest_idle() const { return at(oldest_); }
+  const Producer* next_idle(const Producer& producer) const { return at(producer.younger); }
+  /// Whether one more producer would displace another.
+  bool full() const { return producers_.used() >= producers_max_; }
+  /// Checks a run against what the partition remembers of its producer, which may be nothing.
+  ItemOutcome check(Slot partition, const ProducerRun& run, std::int32_t records, Offset end) const;
 
   /// Where and when a run was accepted.
   struct Accepted {
@@ -107,30 +112,35 @@ class ProducerTable {
   };
   /// Remembers a run that was accepted; makes room for a new producer.
   void accept(Ledger& ledger, Slot partition, const ProducerRun& run, const Accepted& accepted);
-  /// The producer is forgotten in all partitions. False if it is not known.
+  /// Forgets a producer in all partitions, or returns false if it is unknown.
   bool expire(Ledger& ledger, ProducerId id);
-  /// The partition is deleted.
+  /// Forgets all runs of a partition that is being deleted.
   void forget_partition(Ledger& ledger, Slot partition);
 
   // --- for snapshots ---
   Slab<Producer>& producers() { return producers_; }
   Slab<Sequences>& sequences() { return sequences_; }
   const Slab<Sequences>& sequences() const { return sequences_; }
-  /// False if it is known already.
+  /// Adds a producer, or returns false if it is known already or the table is full.
   bool restore_producer(Ledger& ledger, ProducerId id, Position last_position,
                         std::uint64_t last_use);
-  /// False if the producer is not known, or the pair is already.
+  /// Adds a producer's runs in a partition. Returns false for an unknown producer or a repeated
+  /// pair.
   bool restore_sequences(Ledger& ledger, Slot partition, ProducerId id, const RunMemory& runs);
   /// Orders the restored producers by last use. False if one has no Sequences or two share a use.
   bool restore_order();
 
+  /// The limit on pairs of producer and partition is a variable so that tests can lower it.
+  std::size_t pairs_max = kProducerPairsMax;
+
  private:
+  const Producer* at(Slot slot) const { return slot == kNoSlot ? nullptr : &producers_[slot]; }
   Slot find_producer(ProducerId id) const;
   Slot find_sequences(Slot partition, Slot producer) const;
   Slot add_producer(Ledger& ledger, ProducerId id);
   void remove_producer(Ledger& ledger, Slot slot);
   Slot add_sequences(Ledger& ledger, Slot partition, Slot producer);
-  /// Takes it out of everything but the producer's life.
+  /// Removes a pair from the index and both lists. The producer stays, even if this was its last.
   void remove_sequences(Ledger& ledger, Slot slot);
   void unlink_use(Slot slot);
   void link_youngest(Slot slot);

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t kRing = std::int64_t{1} << 31;
 
-/// Steps forward from `from` to `to`.
+/// Counts the steps forward from `from` to `to` on the ring of sequences.
 std::int64_t distance(std::int32_t from, std::int32_t to) {
   std::int64_t steps = std::int64_t{to} - from;
   return steps < 0 ? steps + kRing : steps;
@@ -31,34 +31,35 @@ std::int32_t RunMemory::last_sequence() const {
   return next == 0 ? std::numeric_limits<std::int32_t>::max() : next - 1;
 }
 
-ItemOutcome RunMemory::judge(const ProducerRun& run, std::int32_t records, Offset end) const {
+ItemOutcome RunMemory::check(const ProducerRun& run, std::int32_t records, Offset end) const {
   if (empty()) {
-    if (run.first_sequence == 0) return {Refusal::none, end.value};
-    return {Refusal::unknown_producer, 0};
+    if (run.first_sequence == 0) return {api::Refusal::none, end.value};
+    return {api::Refusal::unknown_producer, 0};
   }
-  if (run.epoch < epoch_) return {Refusal::invalid_producer_epoch, 0};
+  if (run.epoch < epoch_) return {api::Refusal::invalid_producer_epoch, 0};
   if (run.epoch > epoch_) {
-    if (run.first_sequence == 0) return {Refusal::none, end.value};
-    return {Refusal::out_of_order_sequence, 0};
+    if (run.first_sequence == 0) return {api::Refusal::none, end.value};
+    return {api::Refusal::out_of_order_sequence, 0};
   }
-  if (run.first_sequence == next_sequence()) return {Refusal::none, end.value};
+  if (run.first_sequence == next_sequence()) return {api::Refusal::none, end.value};
 
   std::int64_t window = 0;
   for (std::size_t i = 0; i < count_; ++i) {
     window += runs_[i].records;
     std::int64_t inside = distance(runs_[i].first_sequence, run.first_sequence);
     if (inside + records <= runs_[i].records) {
-      return {Refusal::duplicate, runs_[i].base_offset + inside};
+      return {api::Refusal::duplicate, runs_[i].base_offset + inside};
     }
   }
   if (distance(runs_[0].first_sequence, run.first_sequence) < window)
-    return {Refusal::out_of_order_sequence, 0};
+    return {api::Refusal::out_of_order_sequence, 0};
   // Outside of what is remembered, sequences on a ring are before or after by the shorter way
   // round.
   std::int64_t before = distance(run.first_sequence, runs_[0].first_sequence);
   std::int64_t after = distance(next_sequence(), run.first_sequence);
-  if (before <= after && records <= before) return {Refusal::duplicate_forgotten, 0};
-  return {Refusal::out_of_order_sequence, 0};
+  if (!resumed_ && before <= after && records <= before)
+    return {api::Refusal::duplicate_forgotten, 0};
+  return {api::Refusal::out_of_order_sequence, 0};
 }
 
 void RunMemory::accept(const ProducerRun& run, std::int32_t records, std::int32_t batches,
@@ -66,6 +67,7 @@ void RunMemory::accept(const ProducerRun& run, std::int32_t records, std::int32_
   if (run.epoch != epoch_) {
     *this = RunMemory();
     epoch_ = run.epoch;
+    resumed_ = run.first_sequence != 0;
   }
   ENSURE(empty() || run.first_sequence == next_sequence());
   if (!empty()) {

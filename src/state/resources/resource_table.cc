@@ -27,7 +27,7 @@ std::int32_t ResourceTable::last_version() const {
   return counter == nullptr ? 0 : counter->version();
 }
 
-std::int32_t ResourceTable::set(Ledger& ledger, const ResourceKey& key, ConfigMap configs) {
+std::int32_t ResourceTable::set(Ledger& ledger, const ResourceKey& key, api::ConfigMap configs) {
   const std::int32_t version = last_version() + 1;
   ledger.edit(all_[{}],
               [&](ResourceConfigs& unit, EditKey edit) { unit.set(edit, {}, {}, version); });
@@ -40,7 +40,7 @@ std::int32_t ResourceTable::set(Ledger& ledger, const ResourceKey& key, ConfigMa
   return gone ? 0 : version;
 }
 
-bool ResourceTable::restore(Ledger& ledger, const ResourceKey& key, ConfigMap configs,
+bool ResourceTable::restore(Ledger& ledger, const ResourceKey& key, api::ConfigMap configs,
                             std::int32_t version) {
   auto [at, added] = all_.try_emplace(key);
   if (!added) return false;

@@ -4,21 +4,23 @@
 // A resource is there as long as a key is set. Its version is the number of the change that made
 // it so, counted over all resources, so a resource that was deleted and made again never repeats a
 // version, and a guarded change cannot be fooled. Resources that do not exist have version 0.
+//
+// Tests: resources_golden_test.cc.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string>
 
+#include "api/catalog.h"
 #include "base/hash.h"
-#include "state/catalog.h"
 #include "state/ledger.h"
 #include "state/unit.h"
 
 namespace weir::state {
 
 struct ResourceKey {
-  ResourceType type = ResourceType::none;
+  api::ConfigResource type = api::ConfigResource::none;
   std::string name;
 
   friend auto operator<=>(const ResourceKey&, const ResourceKey&) = default;
@@ -26,12 +28,12 @@ struct ResourceKey {
 
 class ResourceConfigs {
  public:
-  const ConfigMap& configs() const { return configs_; }
+  const api::ConfigMap& configs() const { return configs_; }
   std::int32_t version() const { return version_; }
 
   bool live() const { return version_ != 0; }
   Hash128 hash() const;
-  void set(EditKey, const ResourceKey& key, ConfigMap configs, std::int32_t version) {
+  void set(EditKey, const ResourceKey& key, api::ConfigMap configs, std::int32_t version) {
     key_ = key;
     configs_ = std::move(configs);
     version_ = version;
@@ -39,21 +41,22 @@ class ResourceConfigs {
 
  private:
   ResourceKey key_;
-  ConfigMap configs_;
+  api::ConfigMap configs_;
   std::int32_t version_ = 0;
 };
 
 class ResourceTable {
  public:
-  /// The last version given out stands under type `none` and no name.
+  /// Returns all resources. An extra entry with type `none` and no name holds the last version.
   const std::map<ResourceKey, ResourceConfigs>& all() const { return all_; }
   const ResourceConfigs* find(const ResourceKey& key) const;
   std::int32_t last_version() const;
 
-  /// Replaces the configs; none at all remove the resource. Gives its new version.
-  std::int32_t set(Ledger& ledger, const ResourceKey& key, ConfigMap configs);
-  /// For snapshots: false if it is there already.
-  bool restore(Ledger& ledger, const ResourceKey& key, ConfigMap configs, std::int32_t version);
+  /// Replaces a resource's configs and returns its new version. An empty map removes the resource.
+  std::int32_t set(Ledger& ledger, const ResourceKey& key, api::ConfigMap configs);
+  /// Adds a resource from a snapshot, or returns false if it is there already.
+  bool restore(Ledger& ledger, const ResourceKey& key, api::ConfigMap configs,
+               std::int32_t version);
 
  private:
   std::map<ResourceKey, ResourceConfigs> all_;

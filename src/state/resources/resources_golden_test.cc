@@ -44,7 +44,7 @@ TEST(GoldenLog, of_named_resources_folds_to_the_recorded_digests) {
     command::AlterConfigs command;
     command.resources.push_back({change.type, change.name, -1, {{change.key, change.value}}});
     const ItemOutcome outcome = cluster.propose(command).items.at(0);
-    EXPECT_EQ(outcome.refusal, Refusal::none);
+    EXPECT_EQ(outcome.refusal, api::Refusal::none);
     const Hash128 digest = cluster.state().digest();
     lines << outcome.value << ' ' << std::hex << digest.high << ' ' << digest.low << std::dec
           << '\n';
@@ -74,8 +74,8 @@ TEST(Snapshot, of_named_resources_gives_them_back_with_their_versions) {
   EXPECT_EQ(loaded->digest(), state.digest());
   EXPECT_EQ(loaded->resources_version(), state.resources_version());
   std::size_t seen = 0;
-  for (ResourceType type : {ResourceType::client_metrics, ResourceType::group})
-    state.visit_resources(type, [&](const std::string& name, const ConfigMap& configs) {
+  for (api::ConfigResource type : {api::ConfigResource::client_metrics, api::ConfigResource::group})
+    state.visit_resources(type, [&](const std::string& name, const api::ConfigMap& configs) {
       EXPECT_EQ(loaded->resource_configs(type, name), configs);
       EXPECT_EQ(loaded->resource_config_version(type, name),
                 state.resource_config_version(type, name));

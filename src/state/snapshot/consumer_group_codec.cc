@@ -35,10 +35,10 @@ std::vector<std::string> read_texts(Reader& in) {
   return texts;
 }
 
-PartitionRef ref_of(const PartitionRef& at) { return at; }
-PartitionRef ref_of(const HeldPartition& held) { return held.at; }
+api::PartitionRef ref_of(const api::PartitionRef& at) { return at; }
+api::PartitionRef ref_of(const HeldPartition& held) { return held.at; }
 
-void write_partition(Writer& out, const PartitionRef& at) {
+void write_partition(Writer& out, const api::PartitionRef& at) {
   out.uvarint(static_cast<std::uint64_t>(at.partition.value));
 }
 void write_partition(Writer& out, const HeldPartition& held) {
@@ -46,7 +46,7 @@ void write_partition(Writer& out, const HeldPartition& held) {
   out.varint(held.epoch);
 }
 
-/// By topic; both kinds of list are sorted.
+/// Writes a sorted list of partitions, grouped by topic.
 template <class List>
 void write_list(Writer& out, const List& list) {
   std::size_t topics = 0;
@@ -62,7 +62,7 @@ void write_list(Writer& out, const List& list) {
   }
 }
 
-void read_partition(Reader& in, PartitionRef& at) {
+void read_partition(Reader& in, api::PartitionRef& at) {
   std::uint64_t number = in.uvarint("consumer.partition");
   // A client can make us keep any number, so any 32 bits are one.
   if (number > static_cast<std::uint64_t>(std::numeric_limits<std::int32_t>::max()))
@@ -74,8 +74,8 @@ void read_partition(Reader& in, HeldPartition& held) {
   read_partition(in, held.at);
   held.epoch = in.varint("consumer.epoch");
 }
-PartitionRef& ref_of(PartitionRef& at) { return at; }
-PartitionRef& ref_of(HeldPartition& held) { return held.at; }
+api::PartitionRef& ref_of(api::PartitionRef& at) { return at; }
+api::PartitionRef& ref_of(HeldPartition& held) { return held.at; }
 
 template <class List>
 List read_list(Reader& in) {
@@ -109,7 +109,8 @@ ClassicMemberPart read_classic(Reader& in) {
   classic.offers.resize(in.array(Form::compact, kOffer, "consumer.offers"));
   for (ClassicOffer& offer : classic.offers) {
     offer.name = in.string(Form::compact, "consumer.offer");
-    offer.metadata = in.bytes(Form::compact, "consumer.metadata");
+    // A copy, or the whole snapshot would stay in memory as long as the member.
+    offer.metadata = SharedBytes::copy_of(in.bytes(Form::compact, "consumer.metadata").view());
   }
   return classic;
 }
@@ -158,7 +159,7 @@ ConsumerMember read_member(Reader& in) {
     member.state = static_cast<MemberState>(state);
   member.assigned = read_list<HeldList>(in);
   member.revoking = read_list<HeldList>(in);
-  member.target = read_list<PartitionList>(in);
+  member.target = read_list<api::PartitionList>(in);
   member.last_sign = Position(in.uvarint("consumer.last_sign"));
   return member;
 }

@@ -1,5 +1,7 @@
 // A group of the consumer protocol in a snapshot, inside of its group's unit
 // (docs/formats/snapshot.md).
+//
+// Tests: consumer_groups/random_groups_test.cc.
 #pragma once
 
 namespace weir::serial {
@@ -12,7 +14,7 @@ namespace weir::state {
 class ConsumerGroup;
 
 void write_consumer_group(serial::Writer& out, const ConsumerGroup& group);
-/// Into an empty group. False if the bytes are not those of a possible one.
+/// Reads into an empty group. Returns false if the bytes describe no possible group.
 bool read_consumer_group(serial::Reader& in, ConsumerGroup& group);
 
 }  // namespace weir::state

@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view kMagic = "WEIRSNP1";
 constexpr std::uint16_t kFormat = 1;
 constexpr std::uint16_t kCodecNone = 0;
-/// Before the cluster id.
+/// The fixed part of the header ends where the cluster id begins.
 constexpr std::size_t kFixedBytes = 72;
 constexpr std::size_t kSectionBytes = 24;
 constexpr std::size_t kCrcBytes = 4;
@@ -20,7 +20,7 @@ std::unexpected<Error> corrupt(std::string_view what) {
   return fail(ErrorCode::corrupt, "snapshot: " + std::string(what));
 }
 
-/// The section table, whose sections must lie in `bytes`.
+/// Reads the section table and checks that its sections lie within `bytes`.
 Result<void> read_sections(LittleEndianReader& in, std::size_t header_bytes, Bytes bytes,
                            std::vector<SnapshotSection>& sections) {
   std::uint64_t offset = header_bytes;

@@ -1,4 +1,6 @@
 // The frame of a snapshot: header and section table (docs/formats/snapshot.md).
+//
+// Tests: snapshot_test.cc and loader_test.cc.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +15,7 @@
 
 namespace weir::state {
 
-/// Contracts, never renumbered. Sections of other kinds are kept as they are.
+/// The numbers of sections are persisted and never change. Unknown sections are kept as they are.
 enum class SectionKind : std::uint16_t {
   meta = 1,
   brokers = 2,
@@ -32,18 +34,30 @@ enum class SectionKind : std::uint16_t {
   clock = 51,
   digest_votes = 52,
   compacted = 53,
+  resume_points = 54,
+  segments_with_ended = 55,
 };
-/// In the order in which they are written.
+/// Sections are written in this order.
 inline constexpr std::array kSectionKinds = {
-    SectionKind::meta,           SectionKind::brokers,
-    SectionKind::broker_configs, SectionKind::topics,
-    SectionKind::segments,       SectionKind::inline_chunks,
-    SectionKind::partitions,     SectionKind::producers,
-    SectionKind::sequences,      SectionKind::resource_configs,
-    SectionKind::groups,         SectionKind::group_members,
-    SectionKind::group_offsets,  SectionKind::final_segments,
-    SectionKind::clock,          SectionKind::digest_votes,
+    SectionKind::meta,
+    SectionKind::brokers,
+    SectionKind::broker_configs,
+    SectionKind::topics,
+    SectionKind::segments,
+    SectionKind::inline_chunks,
+    SectionKind::partitions,
+    SectionKind::producers,
+    SectionKind::sequences,
+    SectionKind::resource_configs,
+    SectionKind::groups,
+    SectionKind::group_members,
+    SectionKind::group_offsets,
+    SectionKind::final_segments,
+    SectionKind::clock,
+    SectionKind::digest_votes,
     SectionKind::compacted,
+    SectionKind::resume_points,
+    SectionKind::segments_with_ended,
 };
 /// The first kinds are written even if they are empty.
 inline bool always_written(SectionKind kind) { return kind <= SectionKind::sequences; }
@@ -54,11 +68,12 @@ inline bool is_known_section(std::uint16_t kind) {
 
 struct SnapshotSection {
   std::uint16_t kind = 0;
-  /// Units inside.
+  /// The number of units in the section.
   std::uint64_t count = 0;
   std::uint64_t bytes = 0;
   std::uint32_t crc = 0;
-  /// In the snapshot; not stored, for sections follow each other.
+  /// Where the section begins in the snapshot. This is not stored, because sections follow each
+  /// other.
   std::uint64_t offset = 0;
 };
 

@@ -36,7 +36,8 @@ std::string text(Reader& in, const char* field, std::size_t max = kGroupTextByte
 }
 
 SharedBytes bytes(Reader& in, const char* field) {
-  const auto size = number<std::size_t>(in, field, kMemberBytesMax);
+  // Not bounded by kMemberBytesMax: a downgrade makes assignments of any length.
+  const auto size = number<std::size_t>(in, field);
   return SharedBytes::copy_of(in.raw(in.ok() ? size : 0, field).view());
 }
 
@@ -67,7 +68,7 @@ ReadGroup read_group(Reader& in) {
   values.id = text(in, "group.id");
   const auto kind = number<std::uint8_t>(in, "group.kind", 2);
   expect(in, !values.id.empty() && kind >= 1, "group");
-  values.kind = static_cast<GroupKind>(kind);
+  values.kind = static_cast<api::GroupKind>(kind);
   values.generation = number<std::int32_t>(in, "group.generation");
   values.phase = static_cast<GroupPhase>(number<std::uint8_t>(in, "group.phase", 3));
   values.phase_since = Position(in.uvarint("group.phase_since"));
@@ -76,7 +77,7 @@ ReadGroup read_group(Reader& in) {
   values.protocol_name = text(in, "group.protocol_name");
   values.leader = text(in, "group.leader");
   values.empty_since_ms = in.varlong("group.empty_since");
-  if (!in.ok() || values.kind != GroupKind::consumer) return read;
+  if (!in.ok() || values.kind != api::GroupKind::consumer) return read;
   read.consumer = std::make_unique<ConsumerGroup>();
   expect(in, read_consumer_group(in, *read.consumer), "group.consumer");
   return read;
@@ -93,7 +94,7 @@ void write_unit(Writer& out, const std::string& group, const GroupMember& member
   out.uvarint(static_cast<std::uint64_t>(values.rebalance_timeout_ms));
   out.uvarint(static_cast<std::uint64_t>(values.stage));
   out.uvarint(values.protocols.size());
-  for (const OfferedProtocol& protocol : values.protocols) {
+  for (const api::OfferedProtocol& protocol : values.protocols) {
     write_text(out, protocol.name);
     write_bytes(out, protocol.metadata);
   }
@@ -123,8 +124,8 @@ ReadMember read_group_member(Reader& in) {
   }
   values.assignment = bytes(in, "member.assignment");
   read.last_sign = Position(in.uvarint("member.last_sign"));
-  read.joined = in.boolean("member.joined");
-  read.synced = in.boolean("member.synced");
+  read.joined = number<std::uint8_t>(in, "member.joined", 1) != 0;
+  read.synced = number<std::uint8_t>(in, "member.synced", 1) != 0;
   return read;
 }
 

@@ -1,6 +1,8 @@
 // How groups, their members and their offsets are written in a snapshot, and read again.
 //
 // Private to snapshot/; rules as in unit_codec.h.
+//
+// Tests: groups/groups_golden_test.cc and loader_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +17,13 @@
 namespace weir::state {
 
 void write_unit(serial::Writer& out, const Group& group);
-/// `group` is the id of the group that it is in.
+/// These write a member or an offset together with the id of its group.
 void write_unit(serial::Writer& out, const std::string& group, const GroupMember& member);
 void write_unit(serial::Writer& out, const std::string& group, const GroupOffset& offset);
 
 struct ReadGroup {
   GroupValues values;
-  /// Set exactly if the kind is consumer.
+  /// This part is present exactly if the group is a consumer group.
   std::unique_ptr<ConsumerGroup> consumer;
 };
 ReadGroup read_group(serial::Reader& in);
@@ -37,7 +39,7 @@ ReadMember read_group_member(serial::Reader& in);
 
 struct ReadOffset {
   std::string group;
-  PartitionRef at;
+  api::PartitionRef at;
   OffsetValues values;
 };
 ReadOffset read_group_offset(serial::Reader& in);

@@ -22,14 +22,13 @@ std::unexpected<Error> corrupt(std::string_view what) {
   return fail(ErrorCode::corrupt, "snapshot: " + std::string(what));
 }
 
-/// Takes the live bytes of each object apart again, span by span: what an object is said to hold
-/// alive must be exactly what spans name in it.
+/// Checks that the live bytes recorded for each object are exactly those that spans name in it.
 class Accounts {
  public:
   void open(ObjectId id, std::uint64_t live_bytes) {
     if (live_bytes != 0) left_.emplace_back(id, live_bytes);
   }
-  /// After the last `open`.
+  /// Prepares for `take`; call it after the last `open`.
   void sort() { std::sort(left_.begin(), left_.end()); }
   bool take(const Span& span) {
     auto at =
@@ -60,12 +59,14 @@ class Loader {
     WEIR_TRY(read(SectionKind::topics, &Loader::add_topic));
     WEIR_TRY(read(SectionKind::segments, &Loader::add_segment));
     WEIR_TRY(read(SectionKind::final_segments, &Loader::add_final_segment));
+    WEIR_TRY(read(SectionKind::segments_with_ended, &Loader::add_segment_with_ended));
     WEIR_TRY(read(SectionKind::inline_chunks, &Loader::add_chunk));
     accounts_.sort();
     WEIR_TRY(read(SectionKind::partitions, &Loader::add_partition));
     WEIR_TRY(read(SectionKind::compacted, &Loader::add_compacted));
     WEIR_TRY(read(SectionKind::producers, &Loader::add_producer));
     WEIR_TRY(read(SectionKind::sequences, &Loader::add_sequences));
+    WEIR_TRY(read(SectionKind::resume_points, &Loader::add_resume_points));
     WEIR_TRY(read(SectionKind::groups, &Loader::add_group));
     WEIR_TRY(read(SectionKind::group_members, &Loader::add_group_member));
     WEIR_TRY(read(SectionKind::group_offsets, &Loader::add_group_offset));
@@ -200,7 +201,7 @@ class Loader {
   }
 
   bool add_topic(serial::Reader& in) {
-    TopicInfo topic = read_topic(in);
+    api::TopicInfo topic = read_topic(in);
     if (!in.ok() || tables_.topics.find(topic.id) != nullptr ||
         tables_.topics.find_collision(topic.name) != nullptr) {
       return false;
@@ -229,10 +230,21 @@ class Loader {
     return true;
   }
 
+  /// Reads the number of a segment and returns its slot, or kNoSlot if it is unknown.
+  Slot named_segment(serial::Reader& in) const {
+    std::uint64_t sequence = in.uvarint("segment.sequence");
+    if (!in.ok() || sequence >= tables_.meta->next_object) return kNoSlot;
+    return tables_.objects.find_segment(ObjectId::make(sequence, true));
+  }
+
+  bool add_segment_with_ended(serial::Reader& in) {
+    Slot slot = named_segment(in);
+    if (slot != kNoSlot) tables_.objects.set_segment_holds_ended(tables_.ledger, slot, kLevel2);
+    return slot != kNoSlot;
+  }
+
   bool add_final_segment(serial::Reader& in) {
-    std::uint64_t sequence = in.uvarint("final_segment.sequence");
-    if (!in.ok() || sequence >= tables_.meta->next_object) return false;
-    Slot slot = tables_.objects.find_segment(ObjectId::make(sequence, true));
+    Slot slot = named_segment(in);
     if (slot == kNoSlot || tables_.objects.segment(slot).is_final()) return false;
     tables_.objects.set_segment_final(tables_.ledger, slot);
     return true;
@@ -295,11 +307,13 @@ class Loader {
       if (!accounts_.take(span)) return false;
     }
     tables_.ledger.edit(tables_.partitions[slot], [&](Partition& partition, EditKey key) {
-      partition.restore(key, read.start, read.first_base, read.max_timestamp_ms);
+      partition.restore(key, read.start, read.first_base);
       for (const Span& span : read.spans) partition.append(key, span);
+      // At level 1 a rewritten span may be younger than its partition says.
+      partition.set_max_timestamp(key, read.max_timestamp_ms);
     });
     tables_.span_count += read.spans.size();
-    return tables_.partitions[slot].max_timestamp_ms() == read.max_timestamp_ms;
+    return true;
   }
 
   bool add_producer(serial::Reader& in) {
@@ -317,6 +331,14 @@ class Loader {
            tables_.producers.restore_sequences(tables_.ledger, slot, read.producer, read.runs);
   }
 
+  bool add_resume_points(serial::Reader& in) {
+    if (tables_.resume_points.live()) return false;
+    tables_.ledger.edit(tables_.resume_points, [&](ResumePoints& unit, EditKey key) {
+      read_resume_points(in, unit, key);
+    });
+    return tables_.resume_points.live();
+  }
+
   const SharedBytes& bytes_;
   SnapshotHeader header_;
   State state_;
@@ -331,7 +353,7 @@ class Loader {
 Result<State> load_snapshot(const SharedBytes& bytes) {
   Result<SnapshotHeader> header = decode_snapshot_header(bytes.view());
   if (!header) return std::unexpected(header.error());
-  if (header->info.level.value > kFeatureLevelNewest) {
+  if (header->info.level.value > api::kFeatureLevelNewest) {
     return fail(ErrorCode::unsupported, "snapshot of feature level " +
                                             std::to_string(header->info.level.value) +
                                             ", which needs a later program");

@@ -47,6 +47,7 @@ ClockValues read_clock(serial::Reader& in) {
     if (in.ok() && !rises) in.fail_value("clock.marks");
     clock.marks.push_back(mark);
   }
+  if (in.ok()) clock.date_marks();
   return clock;
 }
 
@@ -83,7 +84,7 @@ ReadVotes read_digest_votes(serial::Reader& in) {
   ReadVotes read;
   read.at = Position(in.uvarint("votes.position"));
   std::uint64_t count = in.uvarint("votes");
-  // Incarnations may be gone by the time; there are never more than a few rounds of them.
+  // Voters may have been forgotten since, so there can be more votes than brokers.
   if (in.ok() && (count == 0 || count > kDigestVotesMax)) in.fail_value("votes");
   for (std::uint64_t i = 0; i < count && in.ok(); ++i) {
     auto who = Incarnation::from_bytes(in.uuid("votes.broker").view());

@@ -3,9 +3,10 @@
 // A snapshot of a large state takes longer than a broker may pause. So the writer fixes a position,
 // writes a slice of the state per `step`, and is told by the state's choke point of every unit that
 // is about to change: that unit is written first, as it was. What comes into being after the start
-// is left out. docs/formats/snapshot.md is the page, docs/adr/0003-… the reasons.
+// is left out. docs/formats/snapshot.md describes the layout; ADR 0003 gives the reasons.
 //
 // A loaded state is verified: checksums, counts, and a digest recomputed from the units themselves.
+// The loader may refuse only what no log can lead to, or a cluster could never start again.
 #pragma once
 
 #include <cstddef>
@@ -19,8 +20,8 @@
 
 namespace weir::state {
 
-/// At most one per state at a time; destroy it before the state. Destroying it early abandons the
-/// snapshot.
+/// Writes one snapshot. A state may have one writer at a time and must outlive it. Destroying the
+/// writer early abandons the snapshot.
 class SnapshotWriter {
  public:
   /// Begins at the state's position, which must exist (genesis is folded).
@@ -32,9 +33,10 @@ class SnapshotWriter {
   Position position() const;
   Hash128 digest() const;
 
-  /// Writes about `units` units of the state (a unit is below a microsecond, mostly). True: done.
+  /// Writes about `units` units, most in under a microsecond each. Returns true when all are
+  /// written.
   bool step(std::size_t units);
-  /// After `step` said true, once: the whole snapshot.
+  /// Returns the whole snapshot. Call it once, after `step` has returned true.
   BytesChain finish();
 
  private:
@@ -52,8 +54,8 @@ struct SnapshotInfo {
 };
 Result<SnapshotInfo> read_snapshot_info(const SharedBytes& bytes);
 
-/// Errors: corrupt (also if the digest does not match), unsupported (format or feature level of a
-/// later program).
+/// Rebuilds and verifies a state. Errors: corrupt (also if the digest does not match), unsupported
+/// (format or feature level of a later program).
 Result<State> load_snapshot(const SharedBytes& bytes);
 
 }  // namespace weir::state

@@ -6,6 +6,7 @@
 #include <random>
 
 #include "codec/crc32c.h"
+#include "state/limits.h"
 #include "state/snapshot/format.h"
 #include "state/testing/random_log.h"
 
@@ -29,7 +30,7 @@ SharedBytes snapshot_of(State& state) {
 }
 
 /// Everything that a reader can ask of a partition.
-std::vector<SpanInfo> spans_of(const State& state, PartitionRef at) {
+std::vector<SpanInfo> spans_of(const State& state, api::PartitionRef at) {
   std::vector<SpanInfo> spans;
   state.visit_spans(at, Offset(0), [&](const SpanInfo& span) {
     spans.push_back(span);
@@ -43,20 +44,21 @@ void expect_equal_answers(const State& a, const State& b) {
   EXPECT_EQ(a.position(), b.position());
   EXPECT_EQ(a.nonce(), b.nonce());
   EXPECT_EQ(a.inline_bytes_live(), b.inline_bytes_live());
+  EXPECT_EQ(a.folded_by_ms(Position(50)), b.folded_by_ms(Position(50)));
   EXPECT_EQ(a.oldest_inline(), b.oldest_inline());
   EXPECT_EQ(a.noted_snapshots(), b.noted_snapshots());
   EXPECT_EQ(a.counts().spans, b.counts().spans);
   EXPECT_EQ(a.resources_version(), b.resources_version());
   EXPECT_EQ(a.counts().producer_partitions, b.counts().producer_partitions);
   ASSERT_EQ(a.topic_count(), b.topic_count());
-  a.visit_topics("", [&](const TopicInfo& topic) {
-    const TopicInfo* other = b.topic(topic.name);
+  a.visit_topics("", [&](const api::TopicInfo& topic) {
+    const api::TopicInfo* other = b.topic(topic.name);
     EXPECT_NE(other, nullptr);
     if (other == nullptr) return false;
     EXPECT_EQ(other->id, topic.id);
     EXPECT_EQ(other->configs, topic.configs);
     for (std::int32_t p = 0; p < topic.partitions; ++p) {
-      PartitionRef at{topic.id, PartitionIndex(p)};
+      api::PartitionRef at{topic.id, PartitionIndex(p)};
       EXPECT_EQ(a.partition(at)->start, b.partition(at)->start);
       EXPECT_EQ(a.partition(at)->end, b.partition(at)->end);
       EXPECT_EQ(a.partition(at)->bytes, b.partition(at)->bytes);
@@ -73,7 +75,7 @@ TEST(Snapshot, taken_while_folding_goes_on_is_the_state_at_its_position) {
   for (int round = 0; round < 12; ++round, ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937_64 random(seed);
-    RandomLog log(seed);
+    RandomLog log(seed, {.last = seed % 2 == 0 ? kLevel2 : testing::kLevel});
     State state;
     std::uint64_t before = 1 + random() % 400;
     for (std::uint64_t i = 0; i < before; ++i) state.apply(decoded(log.next(state)));
@@ -216,7 +218,7 @@ TEST(Snapshot, of_a_later_feature_level_is_unsupported) {
   Result<SnapshotHeader> header = decode_snapshot_header(plain.view());
   ASSERT_TRUE(header.has_value());
   std::size_t body_at = header->sections[0].offset;
-  header->info.level = FeatureLevel(2);
+  header->info.level = FeatureLevel(api::kFeatureLevelNewest + 1);
   BytesChain later(encode_snapshot_header(*header));
   later.append(plain.slice(body_at, plain.size() - body_at));
   EXPECT_TRUE(load_snapshot(later.flatten()).error().is(ErrorCode::unsupported));

@@ -1,4 +1,6 @@
 #include <limits>
+#include <tuple>
+#include <utility>
 
 #include "state/limits.h"
 #include "state/snapshot/unit_codec.h"
@@ -12,7 +14,7 @@ namespace {
 using serial::Form;
 using serial::Reader;
 
-/// An unsigned number that fits T and is at most `max`.
+/// Reads an unsigned number, which must fit T and be at most `max`.
 template <class T>
 T number(Reader& in, const char* field, T max = std::numeric_limits<T>::max()) {
   std::uint64_t value = in.uvarint(field);
@@ -40,15 +42,20 @@ Id id(Reader& in, const char* field) {
 
 Position position(Reader& in, const char* field) { return Position(in.uvarint(field)); }
 
-PartitionRef ref(Reader& in) {
-  PartitionRef ref;
+api::PartitionRef ref(Reader& in) {
+  api::PartitionRef ref;
   ref.topic = in.uuid("partition.topic");
   ref.partition = PartitionIndex(number<std::int32_t>(in, "partition.index"));
   return ref;
 }
 
-ConfigMap configs(Reader& in) {
-  ConfigMap configs;
+std::pair<ProducerEpoch, bool> flagged_epoch(Reader& in, const char* field) {
+  const std::uint64_t packed = number<std::uint16_t>(in, field);
+  return {ProducerEpoch(static_cast<std::int16_t>(packed & ~kEpochFlag)), packed >= kEpochFlag};
+}
+
+api::ConfigMap configs(Reader& in) {
+  api::ConfigMap configs;
   auto count = number<std::size_t>(in, "configs", kConfigsPerResourceMax);
   for (std::size_t i = 0; i < count && in.ok(); ++i) {
     std::string key = in.string(Form::compact, "config.key");
@@ -76,6 +83,10 @@ Span span(Reader& in, const Span& last) {
   Span span;
   span.base = last.end();
   span.records = number<std::int32_t>(in, "span.records");
+  if (span.records == 0) {
+    span.written_ms = number<std::int64_t>(in, "span.written_ms");
+    span.records = number<std::int32_t>(in, "span.records");
+  }
   span.bytes = number<std::uint32_t>(in, "span.bytes");
   span.object.value = last.object.value + static_cast<std::uint64_t>(in.varlong("span.object"));
   span.first_byte = number<std::uint32_t>(in, "span.first_byte");
@@ -111,14 +122,14 @@ MetaValues read_meta(Reader& in) {
 
 BrokerState read_broker(Reader& in) {
   BrokerState broker;
-  BrokerInfo& info = broker.info;
+  api::BrokerInfo& info = broker.info;
   info.incarnation = id<Incarnation>(in, "broker.incarnation");
   info.node_id = NodeId(in.varint("broker.node_id"));
   info.zone = in.nullable_string(Form::compact, serial::Null::allowed, "broker.zone");
   info.shared_identity = number<std::uint8_t>(in, "broker.shared_identity", 1) != 0;
   auto count = number<std::size_t>(in, "broker.endpoints", kEndpointsPerBrokerMax);
   for (std::size_t i = 0; i < count && in.ok(); ++i) {
-    BrokerEndpoint endpoint;
+    api::BrokerEndpoint endpoint;
     endpoint.listener = text(in, kBrokerTextBytesMax, "endpoint.listener");
     endpoint.protocol = text(in, kBrokerTextBytesMax, "endpoint.protocol");
     endpoint.host = text(in, kBrokerTextBytesMax, "endpoint.host");
@@ -148,24 +159,24 @@ ReadConfigs read_broker_configs(Reader& in) {
 ReadResource read_resource(Reader& in) {
   ReadResource read;
   auto type = number<std::int8_t>(in, "resource.type");
-  read.key.type = static_cast<ResourceType>(type);
+  read.key.type = static_cast<api::ConfigResource>(type);
   read.key.name = text(in, kResourceNameBytesMax, "resource.name");
   read.version = number<std::int32_t>(in, "resource.version");
   read.configs = configs(in);
-  const bool counter = read.key.type == ResourceType::none;
-  const bool known =
-      read.key.type == ResourceType::client_metrics || read.key.type == ResourceType::group;
+  const bool counter = read.key.type == api::ConfigResource::none;
+  const bool known = read.key.type == api::ConfigResource::client_metrics ||
+                     read.key.type == api::ConfigResource::group;
   expect(in, counter || known, "resource.type");
   expect(in, read.version > 0 && read.key.name.empty() == counter, "resource");
   expect(in, read.configs.empty() == counter, "resource.configs");
   return read;
 }
 
-TopicInfo read_topic(Reader& in) {
-  TopicInfo topic;
+api::TopicInfo read_topic(Reader& in) {
+  api::TopicInfo topic;
   topic.id = in.uuid("topic.id");
-  topic.name = text(in, kTopicNameBytesMax, "topic.name");
-  topic.partitions = number<std::int32_t>(in, "topic.partitions", kPartitionsPerTopicMax);
+  topic.name = text(in, api::kTopicNameBytesMax, "topic.name");
+  topic.partitions = number<std::int32_t>(in, "topic.partitions", api::kPartitionsPerTopicMax);
   topic.replication_factor = number<std::int16_t>(in, "topic.replication_factor");
   topic.config_version = number<std::int32_t>(in, "topic.config_version");
   topic.configs = configs(in);
@@ -248,7 +259,8 @@ ReadSequences read_sequences(Reader& in) {
   ReadSequences sequences;
   sequences.at = ref(in);
   sequences.producer = ProducerId(number<std::int64_t>(in, "sequences.producer"));
-  ProducerEpoch epoch(number<std::int16_t>(in, "sequences.epoch"));
+  const auto [epoch, resumed] = flagged_epoch(in, "sequences.epoch");
+  if (resumed) sequences.runs.set_resumed();
   auto count = number<std::size_t>(in, "sequences.runs", RunMemory::kRunsMax);
   for (std::size_t i = 0; i < count && in.ok(); ++i) {
     RememberedRun run;
@@ -260,6 +272,20 @@ ReadSequences read_sequences(Reader& in) {
   }
   expect(in, count > 0, "sequences.runs");
   return sequences;
+}
+
+void read_resume_points(Reader& in, ResumePoints& points, EditKey key) {
+  const std::uint64_t displaced = in.uvarint("resume.displaced");
+  points.restore(key, displaced, ProducerId(in.varlong("resume.displaced_id_max")));
+  const auto count = number<std::size_t>(in, "resume.points", kResumePointsMax);
+  for (std::size_t i = 0; i < count && in.ok(); ++i) {
+    ResumePoint point;
+    point.place = static_cast<std::uint64_t>(in.int64("resume.place"));
+    point.producer = ProducerId(number<std::int64_t>(in, "resume.producer"));
+    point.next_sequence = number<std::int32_t>(in, "resume.next_sequence");
+    std::tie(point.epoch, point.topic_deleted) = flagged_epoch(in, "resume.epoch");
+    points.add(key, point);
+  }
 }
 
 }  // namespace weir::state

@@ -9,7 +9,7 @@ using serial::Writer;
 
 void write_text(Writer& out, std::string_view text) { out.string(Form::compact, text, "text"); }
 
-void write_configs(Writer& out, const ConfigMap& configs) {
+void write_configs(Writer& out, const api::ConfigMap& configs) {
   out.uvarint(configs.size());
   for (const auto& [key, value] : configs) {
     write_text(out, key);
@@ -17,7 +17,7 @@ void write_configs(Writer& out, const ConfigMap& configs) {
   }
 }
 
-void write_ref(Writer& out, const PartitionRef& ref) {
+void write_ref(Writer& out, const api::PartitionRef& ref) {
   out.raw(ref.topic.view());
   out.uvarint(static_cast<std::uint64_t>(ref.partition.value));
 }
@@ -47,13 +47,13 @@ void write_unit(Writer& out, const MetaValues& meta) {
 }
 
 void write_unit(Writer& out, const BrokerState& broker) {
-  const BrokerInfo& info = broker.info;
+  const api::BrokerInfo& info = broker.info;
   out.raw(info.incarnation.view());
   out.varint(info.node_id.value);
   out.nullable_string(Form::compact, serial::Null::allowed, info.zone, "zone");
   out.boolean(info.shared_identity);
   out.uvarint(info.endpoints.size());
-  for (const BrokerEndpoint& endpoint : info.endpoints) {
+  for (const api::BrokerEndpoint& endpoint : info.endpoints) {
     write_text(out, endpoint.listener);
     write_text(out, endpoint.protocol);
     write_text(out, endpoint.host);
@@ -81,7 +81,7 @@ void write_unit(Writer& out, const ResourceKey& key, const ResourceConfigs& conf
   write_configs(out, configs.configs());
 }
 
-void write_unit(Writer& out, const TopicInfo& topic) {
+void write_unit(Writer& out, const api::TopicInfo& topic) {
   out.raw(topic.id.view());
   write_text(out, topic.name);
   out.uvarint(static_cast<std::uint64_t>(topic.partitions));
@@ -132,6 +132,10 @@ void write_unit(Writer& out, const Partition& partition) {
   Span last;
   last.max_timestamp_ms = 0;
   partition.spans().visit_from(Offset(0), [&](const Span& span) {
+    if (span.written_ms >= 0) {
+      out.uvarint(0);
+      out.uvarint(static_cast<std::uint64_t>(span.written_ms));
+    }
     out.uvarint(static_cast<std::uint64_t>(span.records));
     out.uvarint(span.bytes);
     out.varlong(static_cast<std::int64_t>(span.object.value - last.object.value));
@@ -153,13 +157,27 @@ void write_unit(Writer& out, const Sequences& sequences) {
   write_ref(out, sequences.at());
   out.uvarint(static_cast<std::uint64_t>(sequences.producer().value));
   const RunMemory& runs = sequences.runs();
-  out.uvarint(static_cast<std::uint64_t>(runs.epoch().value));
+  out.uvarint(static_cast<std::uint64_t>(runs.epoch().value) | (runs.resumed() ? kEpochFlag : 0));
   out.uvarint(runs.count());
   for (std::size_t i = 0; i < runs.count(); ++i) {
     out.uvarint(static_cast<std::uint64_t>(runs.run(i).base_offset));
     out.uvarint(static_cast<std::uint64_t>(runs.run(i).first_sequence));
     out.uvarint(static_cast<std::uint64_t>(runs.run(i).records));
     out.uvarint(runs.batches(i));
+  }
+}
+
+void write_unit(Writer& out, const ResumePoints& points) {
+  out.uvarint(points.displaced());
+  out.varlong(points.displaced_id_max().value);
+  out.uvarint(points.count());
+  for (std::size_t i = 0; i < points.count(); ++i) {
+    const ResumePoint& point = points.at(i);
+    out.int64(static_cast<std::int64_t>(point.place));
+    out.uvarint(static_cast<std::uint64_t>(point.producer.value));
+    out.uvarint(static_cast<std::uint64_t>(point.next_sequence));
+    out.uvarint(static_cast<std::uint64_t>(point.epoch.value) |
+                (point.topic_deleted ? kEpochFlag : 0));
   }
 }
 

@@ -58,12 +58,17 @@ class SnapshotWriter::Impl final : public SnapshotSink {
       if (section.count == 0 && !always_written(section_kind)) continue;
       Result<BytesChain> bytes = section.out.finish();
       ENSURE(bytes.has_value());  // all that we hold is within the limits of its encoding
-      header.sections.push_back({kind, section.count, bytes->size(), codec::crc32c(*bytes), 0});
+      header.sections.push_back({.kind = kind,
+                                 .count = section.count,
+                                 .bytes = bytes->size(),
+                                 .crc = codec::crc32c(*bytes)});
       body.append(*bytes);
     }
     for (const UnknownSection& kept : tables_.unknown_sections) {
-      header.sections.push_back(
-          {kept.kind, kept.count, kept.bytes.size(), codec::crc32c(kept.bytes.view()), 0});
+      header.sections.push_back({.kind = kept.kind,
+                                 .count = kept.count,
+                                 .bytes = kept.bytes.size(),
+                                 .crc = codec::crc32c(kept.bytes.view())});
       body.append(kept.bytes);
     }
     BytesChain snapshot(encode_snapshot_header(header));
@@ -101,6 +106,8 @@ class SnapshotWriter::Impl final : public SnapshotSink {
       write_unit(next_unit(SectionKind::brokers), broker.state());
     for (const auto& [node, configs] : tables_.brokers.all_configs())
       write_unit(next_unit(SectionKind::broker_configs), node, configs);
+    if (tables_.resume_points.live())
+      write_unit(next_unit(SectionKind::resume_points), tables_.resume_points);
     if (tables_.clock.live()) write_unit(next_unit(SectionKind::clock), tables_.clock.values());
     for (const auto& [at, votes] : tables_.digest_votes->votes)
       write_unit(next_unit(SectionKind::digest_votes), at, votes);
@@ -128,6 +135,8 @@ class SnapshotWriter::Impl final : public SnapshotSink {
   }
   void write(const Segment& unit) {
     write_unit(next_unit(SectionKind::segments), unit);
+    if (unit.holds_ended())
+      next_unit(SectionKind::segments_with_ended).uvarint(unit.id().sequence());
     if (unit.is_final()) next_unit(SectionKind::final_segments).uvarint(unit.id().sequence());
   }
 
@@ -152,7 +161,7 @@ class SnapshotWriter::Impl final : public SnapshotSink {
     Slot end = 0;
   };
 
-  /// Goes on with the units of a slab. True: to its end.
+  /// Continues the scan of a slab within the budget, and returns true when it has reached the end.
   template <class Unit>
   bool scan(Scan& at, Slab<Unit>& units) {
     for (; at.next < at.end; ++at.next) {

@@ -90,7 +90,8 @@ void add_log(Samples& samples) {
   });
   samples.add(append);
   command::AdvanceStart advance;
-  advance.partitions.push_back({id_of<TopicId>(6), 3, 5'000'000'000, -1, -1});
+  advance.partitions.push_back(
+      {.topic_id = id_of<TopicId>(6), .partition = 3, .start_offset = 5'000'000'000});
   samples.add(advance);
   samples.add(command::AllocateProducerIds{.count = 1'000});
   command::ExpireProducers expire;

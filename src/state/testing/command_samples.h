@@ -13,7 +13,7 @@ struct CommandSample {
   EncodedCommand command;
 };
 
-/// In the order of their types, encoded at feature level 1.
+/// Returns the samples in the order of their types, encoded at feature level 1.
 std::vector<CommandSample> command_samples();
 
 }  // namespace weir::state::testing

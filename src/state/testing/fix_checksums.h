@@ -5,9 +5,9 @@
 
 namespace weir::state::testing {
 
-/// Magic, format and checksums of an entry; what else is wrong stays wrong.
+/// Repairs the magic, format and checksums of an entry; other damage stays.
 void fix_entry(MutableBytes entry);
-/// As fix_entry, for a snapshot. The digest cannot be set right.
+/// Repairs the magic, format and checksums of a snapshot. The digest cannot be repaired.
 void fix_snapshot(MutableBytes snapshot);
 
 }  // namespace weir::state::testing

@@ -55,7 +55,7 @@ class GroupRig {
     command.member_id = known;
     return cluster.propose(command);
   }
-  /// `assignments`: for each member its own name.
+  /// Sends a SyncGroup that gives each member in `assigned` the bytes "for " and its name.
   CommandOutcome sync(const std::string& member, const std::vector<std::string>& assigned = {}) {
     command::SyncGroup command;
     command.group_id = id;
@@ -73,13 +73,13 @@ class GroupRig {
     command.phase_since = group()->phase_since.value;
     return cluster.propose(command);
   }
-  Refusal leave(const std::string& member, std::optional<std::string> instance = {}) {
+  api::Refusal leave(const std::string& member, std::optional<std::string> instance = {}) {
     command::LeaveGroup command;
     command.group_id = id;
     command.members.push_back({member, std::move(instance)});
     return cluster.propose(command).items.at(0).refusal;
   }
-  Refusal expire(const std::string& member, Position last_sign) {
+  api::Refusal expire(const std::string& member, Position last_sign) {
     command::ExpireMembers command;
     command.members.push_back({id, member, last_sign.value});
     return cluster.propose(command).items.at(0).refusal;
@@ -103,7 +103,7 @@ class GroupRig {
     command.topics.push_back({topic, {{0, offset, 5, metadata}}});
     return cluster.propose(command);
   }
-  /// Members a, b, … of a stable group, generation 1 led by "a".
+  /// Forms a stable group of these members at generation 1.
   void make_stable(const std::vector<std::string>& members) {
     for (const std::string& name : members) {
       command::JoinGroup command = join_command(name);

@@ -1,5 +1,7 @@
 #include "state/testing/log_builder.h"
 
+#include <algorithm>
+
 #include "base/ensure.h"
 #include "base/narrow.h"
 #include "state/commands/append_spans.h"
@@ -7,6 +9,7 @@
 #include "state/commands/genesis.h"
 #include "state/commands/register_broker.h"
 #include "state/commands/replace_spans.h"
+#include "state/snapshot/snapshot.h"
 
 namespace weir::state::testing {
 
@@ -24,7 +27,7 @@ SharedBytes LogBuilder::entry(std::vector<CommandGroup> groups, const BytesChain
   header.nonce = id_of<Nonce>(1'000'000 + next_.value);
   header.writer = id_of<Incarnation>(1);
   header.wall = WallMillis(1'700'000'000'000 + narrow<std::int64_t>(next_.value));
-  header.level = kLevel;
+  header.level = level;
   next_ = next_.next();
   previous_ = header.nonce;
   return encode_entry(header, groups, inline_data).flatten();
@@ -33,13 +36,13 @@ SharedBytes LogBuilder::entry(std::vector<CommandGroup> groups, const BytesChain
 SharedBytes LogBuilder::genesis() {
   command::Genesis genesis;
   genesis.cluster_id = "test-cluster";
-  genesis.feature_level = 1;
+  genesis.feature_level = narrow<std::int16_t>(level.value);
   genesis.shard_count = 1;
   genesis.created_ms = 1'700'000'000'000;
   return entry({{Incarnation(), CommandCounter(0), {encoded(genesis)}}});
 }
 
-void finalize_last_span(Cluster& cluster, PartitionRef at) {
+void finalize_last_span(Cluster& cluster, api::PartitionRef at) {
   const State& state = cluster.state();
   SpanInfo last;
   state.visit_spans(at, Offset(0), [&](const SpanInfo& span) {
@@ -61,14 +64,23 @@ void finalize_last_span(Cluster& cluster, PartitionRef at) {
   run.old_digest_high = static_cast<std::int64_t>(seen.high);
   run.spans.push_back({last.records, last.bytes, last.max_timestamp_ms});
   CommandOutcome outcome = cluster.propose(command);
-  ENSURE(outcome.refusal == Refusal::none && outcome.items.at(0).refusal == Refusal::none);
+  ENSURE(outcome.refusal == api::Refusal::none &&
+         outcome.items.at(0).refusal == api::Refusal::none);
+}
+
+Result<State> through_snapshot(State& state) {
+  SnapshotWriter writer(state);
+  while (!writer.step(1'000)) {
+  }
+  return load_snapshot(writer.finish().flatten());
 }
 
 Incarnation broker_id(std::uint64_t broker) { return id_of<Incarnation>(500 + broker); }
 
 TopicId topic_id(std::string_view name) { return id_of<TopicId>(hash64(weir::as_bytes(name))); }
 
-Cluster::Cluster() {
+Cluster::Cluster(FeatureLevel level) {
+  log_.level = level;
   fold(log_.genesis());
   add_broker(1);
 }
@@ -77,7 +89,9 @@ Folded Cluster::fold(SharedBytes entry) {
   Result<EntryView> view = decode_entry(entry);
   ENSURE(view.has_value());
   entries_.push_back(std::move(entry));
-  return state_.apply(*view);
+  Folded folded = state_.apply(*view);
+  log_.level = state_.level();
+  return folded;
 }
 
 CommandOutcome Cluster::propose_encoded(EncodedCommand command, const BytesChain& inline_data,
@@ -89,13 +103,13 @@ CommandOutcome Cluster::propose_encoded(EncodedCommand command, const BytesChain
   return std::move(folded.outcomes[0]);
 }
 
-CommandOutcome Cluster::add_broker(std::uint64_t broker) {
+CommandOutcome Cluster::add_broker(std::uint64_t broker, FeatureLevel knows) {
   command::RegisterBroker command;
   command.folded_position = narrow<std::int64_t>(state_.position()->value);
   command.endpoints.push_back({"PLAIN", "plaintext", "host" + std::to_string(broker), 9092});
   command.software_version = "1";
   command.feature_level_min = 1;
-  command.feature_level_max = 1;
+  command.feature_level_max = narrow<std::int16_t>(std::max(knows, state_.level()).value);
   command.session_timeout_ms = 9'000;
   return propose(command, broker);
 }
@@ -104,7 +118,7 @@ TopicId Cluster::add_topic(const std::string& name, std::int32_t partitions) {
   command::CreateTopics command;
   command.topics.push_back({name, topic_id(name), partitions, 1, {}});
   CommandOutcome outcome = propose(command);
-  ENSURE(outcome.items.size() == 1 && outcome.items[0].refusal == Refusal::none);
+  ENSURE(outcome.items.size() == 1 && outcome.items[0].refusal == api::Refusal::none);
   return topic_id(name);
 }
 

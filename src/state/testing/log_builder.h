@@ -30,12 +30,13 @@ Id id_of(std::uint64_t number) {
   return id;
 }
 
-/// `size` bytes that nobody looks at.
+/// Returns `size` bytes whose content does not matter.
 BytesChain filler(std::size_t size);
 
+/// With the fields of all levels, as brokers write them.
 template <class Command>
 EncodedCommand encoded(const Command& command) {
-  return encode_command(command, kLevel);
+  return encode_command(command, kLevel2);
 }
 
 class LogBuilder {
@@ -45,6 +46,9 @@ class LogBuilder {
   SharedBytes genesis();
   Position next() const { return next_; }
 
+  /// The feature level of the following entries, and of the cluster that `genesis` founds.
+  FeatureLevel level = kLevel;
+
  private:
   Position next_{0};
   Nonce previous_;
@@ -53,8 +57,9 @@ class LogBuilder {
 /// A state with its log: folds what it is told to build. Aborts where a test made a mistake.
 class Cluster {
  public:
-  /// Genesis is folded, and broker 1 registered.
-  Cluster();
+  /// Folds genesis and registers broker 1.
+  Cluster() : Cluster(kLevel) {}
+  explicit Cluster(FeatureLevel level);
 
   State& state() { return state_; }
   LogBuilder& log() { return log_; }
@@ -69,11 +74,12 @@ class Cluster {
   }
   CommandOutcome propose_encoded(EncodedCommand command, const BytesChain& inline_data,
                                  std::uint64_t broker = 1);
-  /// Registers broker number `broker` with an own address.
-  CommandOutcome add_broker(std::uint64_t broker);
-  /// A topic with this number of partitions; its id is id_of(name's hash).
+  /// Registers broker number `broker` with an own address. It knows the cluster's level, and those
+  /// up to `knows`.
+  CommandOutcome add_broker(std::uint64_t broker, FeatureLevel knows = kLevel);
+  /// Creates a topic with this number of partitions. Its id is `topic_id(name)`.
   TopicId add_topic(const std::string& name, std::int32_t partitions);
-  /// Spans in the inline section of one entry.
+  /// Appends spans that lie in the inline section of one entry.
   std::vector<ItemOutcome> append(const std::vector<NewSpan>& spans, std::uint64_t broker = 1);
 
  private:
@@ -84,7 +90,10 @@ class Cluster {
 
 /// Replaces the last span of a partition by the same records as a merge writes them: in a segment
 /// of its own.
-void finalize_last_span(Cluster& cluster, PartitionRef at);
+void finalize_last_span(Cluster& cluster, api::PartitionRef at);
+
+/// Writes a snapshot and loads it.
+Result<State> through_snapshot(State& state);
 
 Incarnation broker_id(std::uint64_t broker);
 TopicId topic_id(std::string_view name);

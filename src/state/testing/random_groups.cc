@@ -36,7 +36,7 @@ SharedBytes subscription(std::uint64_t topic) {
 const GroupMember* RandomGroups::some_member(const State& state, const std::string& group) {
   const Group* unit = state.groups().find(group);
   if (unit == nullptr || unit->members.empty()) return nullptr;
-  // By id: the order of the list is not that of another state.
+  // The choice goes by id, because the order of the list differs between states.
   const GroupMember* chosen = nullptr;
   std::uint64_t skip = below(unit->members.size());
   std::string last;
@@ -106,7 +106,7 @@ EncodedCommand RandomGroups::join(const State& state) {
   if (!chance(8)) command.instance_id = (*member)->instance;
   if (!chance(3)) {
     command.protocols.clear();
-    for (const OfferedProtocol& protocol : (*member)->protocols)
+    for (const api::OfferedProtocol& protocol : (*member)->protocols)
       command.protocols.push_back({protocol.name, protocol.metadata});
   }
   return encoded(command);

@@ -24,7 +24,7 @@ class RandomGroups {
   std::uint64_t below(std::uint64_t bound) { return random_() % bound; }
   bool chance(std::uint64_t one_in) { return below(one_in) == 0; }
   std::string some_group() { return "g" + std::to_string(below(4)); }
-  /// Null if the group has none.
+  /// Picks a member of the group, or returns null if it has none.
   const GroupMember* some_member(const State& state, const std::string& group);
   TopicId some_topic() { return topic_id("t" + std::to_string(below(3))); }
   EncodedCommand pick(const State& state);

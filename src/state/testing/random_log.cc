@@ -23,6 +23,7 @@
 #include "state/commands/report_digest.h"
 #include "state/commands/vouch.h"
 #include "state/tables.h"
+#include "state/testing/random_migrations.h"
 
 namespace weir::state::testing {
 namespace {
@@ -32,6 +33,7 @@ std::int64_t signed_of(Position position) { return narrow<std::int64_t>(position
 }  // namespace
 
 SharedBytes RandomLog::next(const State& state) {
+  log_.level = state.position() ? state.level() : levels_.first;
   if (!state.position()) return log_.genesis();
   std::vector<CommandGroup> groups;
   std::size_t inline_bytes = 0;
@@ -39,6 +41,7 @@ SharedBytes RandomLog::next(const State& state) {
   for (std::uint64_t i = 0; i < count; ++i) {
     if (!old_groups_.empty() && chance(15)) {
       groups.push_back(old_groups_[below(old_groups_.size())]);
+      inline_bytes += groups.back().inline_bytes;
     } else {
       groups.push_back(group(state, below(incarnations_.size()), inline_bytes));
     }
@@ -64,7 +67,8 @@ CommandGroup RandomLog::group(const State& state, std::uint64_t broker, std::siz
   if (chance(20)) group.first = CommandCounter(last->value);
   std::uint64_t count = 1 + below(4);
   for (std::uint64_t i = 0; i < count; ++i) {
-    Pick picked = pick(state, broker, inline_bytes);
+    Pick picked = pick(state, broker, log_.level >= kLevel2 ? group.inline_bytes : inline_bytes);
+    group.inline_bytes += narrow<std::uint32_t>(picked.inline_bytes);
     inline_bytes += picked.inline_bytes;
     group.commands.push_back(std::move(picked.command));
   }
@@ -73,7 +77,7 @@ CommandGroup RandomLog::group(const State& state, std::uint64_t broker, std::siz
 
 RandomLog::Pick RandomLog::pick(const State& state, std::uint64_t broker,
                                 std::size_t inline_offset) {
-  std::uint64_t what = below(100);
+  std::uint64_t what = below(130);
   Pick picked;
   if (what < 55) {
     picked = append(state, inline_offset);
@@ -83,8 +87,10 @@ RandomLog::Pick RandomLog::pick(const State& state, std::uint64_t broker,
     picked.command = configs(state);
   } else if (what < 94) {
     picked.command = maintenance(state);
-  } else {
+  } else if (what < 100) {
     picked.command = membership(state, broker);
+  } else {
+    picked.command = chance(2) ? groups_.next(state) : random_migration_step(state, random_);
   }
   if (chance(40) && !picked.command.body.empty()) {
     picked.command.body = SharedBytes::copy_of(picked.command.body.view());
@@ -104,18 +110,27 @@ std::string RandomLog::some_name() {
   return std::string(kNames[below(kNames.size())]);
 }
 
-const TopicInfo* RandomLog::some_topic(const State& state) {
-  const TopicInfo* found = nullptr;
+Uuid RandomLog::some_writer() { return chance(3) ? id_of<Uuid>(below(3)) : Uuid(); }
+
+std::int32_t RandomLog::some_guard() { return chance(8) ? narrow<std::int32_t>(below(2)) : -1; }
+
+std::int64_t RandomLog::some_timestamp() {
+  if (chance(10)) return chance(2) ? -1 : static_cast<std::int64_t>(random_());
+  return 1'700'000'000'000 + narrow<std::int64_t>(below(100'000));
+}
+
+const api::TopicInfo* RandomLog::some_topic(const State& state) {
+  const api::TopicInfo* found = nullptr;
   std::uint64_t skip = below(state.topic_count() + 1);
-  state.visit_topics("", [&](const TopicInfo& topic) {
+  state.visit_topics("", [&](const api::TopicInfo& topic) {
     found = &topic;
     return skip-- > 0;
   });
   return found;
 }
 
-PartitionRef RandomLog::some_partition(const State& state) {
-  const TopicInfo* topic = some_topic(state);
+api::PartitionRef RandomLog::some_partition(const State& state) {
+  const api::TopicInfo* topic = some_topic(state);
   if (topic == nullptr || chance(50)) return {id_of<TopicId>(below(100)), PartitionIndex(0)};
   auto partitions = narrow<std::uint64_t>(topic->partitions);
   return {topic->id,
@@ -133,29 +148,32 @@ EncodedCommand RandomLog::registration(const State& state) {
   command.endpoints.push_back({"PLAIN", "plaintext", "host" + std::to_string(below(4)), 9092});
   command.software_version = "0.1";
   command.feature_level_min = narrow<std::int16_t>(below(2));
-  command.feature_level_max = narrow<std::int16_t>(chance(10) ? 0 : 1 + below(2));
+  command.feature_level_max = narrow<std::int16_t>(chance(10) ? 0 : levels_.last.value);
   command.session_timeout_ms = 9'000;
   return encoded(command);
 }
 
 NewSpan RandomLog::span(const State& state) {
-  PartitionRef at = some_partition(state);
+  api::PartitionRef at = some_partition(state);
   NewSpan span = plain_span(at.topic, at.partition.value, narrow<std::int32_t>(1 + below(20)));
   span.batches = narrow<std::int32_t>(1 + below(narrow<std::uint64_t>(span.records)));
-  span.max_timestamp_ms += narrow<std::int64_t>(below(100'000));
+  span.max_timestamp_ms = some_timestamp();
   if (!chance(3)) span.run = run(state, at, span.records);
   return span;
 }
 
-ProducerRun RandomLog::run(const State& state, const PartitionRef& at, std::int32_t records) {
+ProducerRun RandomLog::run(const State& state, const api::PartitionRef& at, std::int32_t records) {
   ProducerRun run =
       run_of(narrow<std::int64_t>(below(20)), narrow<std::int16_t>(chance(10) ? 1 : 0), 0);
   if (chance(3)) return run;
+  run.resumes = chance(state.level() >= kLevel2 ? 4 : 100);
+  const bool goes_on = state.level() >= kLevel2 && chance(2);
   // Finds a sequence that is accepted now, or is a duplicate, by asking.
-  for (std::int32_t guess = 0; guess < 300; ++guess) {
+  for (std::int32_t guess = goes_on ? 1 : 0; guess < 300; ++guess) {
     run.first_sequence = guess;
-    Refusal refusal = state.check_run(at, run, records).refusal;
-    if (refusal == Refusal::none || (refusal == Refusal::duplicate && chance(8))) return run;
+    api::Refusal refusal = state.check_run(at, run, records).refusal;
+    if (refusal == api::Refusal::none || (refusal == api::Refusal::duplicate && chance(8)))
+      return run;
   }
   run.first_sequence = narrow<std::int32_t>(below(1u << 31));
   return run;
@@ -178,12 +196,13 @@ RandomLog::Pick RandomLog::append(const State& state, std::size_t inline_offset)
   command.segment_born_position = narrow<std::int64_t>(position - std::min(position, below(20)));
   command.segment_counter = narrow<std::int64_t>(chance(4) ? below(3) : next_id_++);
   command.first_byte = 64;
+  command.segment_writer = some_writer();
   command.segment_bytes = chance(4) ? 1'000'000 : narrow<std::int64_t>(bytes + 64 + below(100));
   return {encoded(command), 0};
 }
 
 EncodedCommand RandomLog::topics(const State& state) {
-  const TopicInfo* topic = some_topic(state);
+  const api::TopicInfo* topic = some_topic(state);
   std::uint64_t what = below(10);
   if (topic == nullptr || what < 5) {
     command::CreateTopics command;
@@ -213,7 +232,7 @@ EncodedCommand RandomLog::configs(const State& state) {
   command::AlterConfigs command;
   command::AlterConfigs::AlteredResource resource;
   resource.guard_version = chance(4) ? narrow<std::int32_t>(below(3)) : -1;
-  const TopicInfo* topic = some_topic(state);
+  const api::TopicInfo* topic = some_topic(state);
   if (topic != nullptr && chance(2)) {
     resource.resource_type = 2;
     resource.resource_name = chance(10) ? "unknown" : topic->name;
@@ -243,7 +262,7 @@ EncodedCommand RandomLog::maintenance(const State& state) {
   }
   if (what < 5) {
     command::AdvanceStart command;
-    PartitionRef at = some_partition(state);
+    api::PartitionRef at = some_partition(state);
     std::int64_t end = state.partition(at) ? state.partition(at)->end.value : 10;
     auto start = narrow<std::int64_t>(below(narrow<std::uint64_t>(end) + 2));
     auto& one = command.partitions.emplace_back();
@@ -252,7 +271,8 @@ EncodedCommand RandomLog::maintenance(const State& state) {
     one.start_offset = start;
     if (chance(4) && state.partition(at))
       one.guard_start = state.partition(at)->start.value + (chance(3) ? 1 : 0);
-    if (chance(8)) one.guard_config_version = narrow<std::int32_t>(below(2));
+    one.guard_config_version = some_guard();
+    one.guard_defaults_version = some_guard();
     return encoded(command);
   }
   if (what < 7) {
@@ -297,9 +317,10 @@ EncodedCommand RandomLog::replacement(const State& state) {
   command.segment_born_position = narrow<std::int64_t>(position - std::min(position, below(20)));
   command.segment_counter = narrow<std::int64_t>(chance(20) ? below(3) : next_id_++);
   command.first_byte = 64;
+  command.segment_writer = some_writer();
   std::int64_t bytes = 64;
   for (std::uint64_t i = 0; i <= below(4); ++i) {
-    PartitionRef at = some_partition(state);
+    api::PartitionRef at = some_partition(state);
     std::vector<SpanInfo> spans;
     state.visit_spans(at, Offset(0), [&](const SpanInfo& span) {
       spans.push_back(span);
@@ -318,8 +339,10 @@ EncodedCommand RandomLog::replacement(const State& state) {
     run.old_digest_high = static_cast<std::int64_t>(seen.high);
     std::int64_t offsets = run.end_offset - run.base_offset;
     std::int64_t part = chance(3) ? offsets / 2 : 0;
-    if (part > 0) run.spans.push_back({part, 10, 1});
-    run.spans.push_back({offsets - part, narrow<std::int64_t>(1 + below(100)), 2});
+    if (part > 0) run.spans.push_back({part, 10, some_timestamp(), some_timestamp()});
+    run.spans.push_back({offsets - part, narrow<std::int64_t>(1 + below(100)), some_timestamp()});
+    run.guard_config_version = some_guard();
+    run.guard_defaults_version = some_guard();
     for (const auto& span : run.spans) bytes += span.bytes;
     if (chance(4)) run.compacted_to = run.end_offset + (chance(10) ? 1'000 : 0);
     command.runs.push_back(std::move(run));
@@ -342,7 +365,7 @@ EncodedCommand RandomLog::membership(const State& state, std::uint64_t broker) {
   if (what < 5) return encoded(command::DeregisterBroker{});
   if (what < 6) {
     command::RaiseFeatureLevel command;
-    command.feature_level = narrow<std::int16_t>(below(2));
+    command.feature_level = narrow<std::int16_t>(chance(2) ? levels_.last.value : below(4));
     return encoded(command);
   }
   command::ExpireBroker command;

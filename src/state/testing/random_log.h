@@ -11,12 +11,20 @@
 #include <vector>
 
 #include "state/testing/log_builder.h"
+#include "state/testing/random_groups.h"
 
 namespace weir::state::testing {
 
+/// A cluster is founded at the first level, and sooner or later raised to the last.
+struct LevelRange {
+  FeatureLevel first = kLevel;
+  FeatureLevel last = kLevel;
+};
+
 class RandomLog {
  public:
-  explicit RandomLog(std::uint64_t seed) : random_(seed) {}
+  explicit RandomLog(std::uint64_t seed, LevelRange levels = {})
+      : random_(seed), groups_(~seed), levels_(levels) {}
 
   /// The next entry for `state`, which has folded all the ones before.
   SharedBytes next(const State& state);
@@ -33,7 +41,7 @@ class RandomLog {
   Pick pick(const State& state, std::uint64_t broker, std::size_t inline_offset);
   Pick append(const State& state, std::size_t inline_offset);
   NewSpan span(const State& state);
-  ProducerRun run(const State& state, const PartitionRef& at, std::int32_t records);
+  ProducerRun run(const State& state, const api::PartitionRef& at, std::int32_t records);
   EncodedCommand registration(const State& state);
   EncodedCommand topics(const State& state);
   EncodedCommand configs(const State& state);
@@ -41,11 +49,16 @@ class RandomLog {
   EncodedCommand replacement(const State& state);
   EncodedCommand digest_report(const State& state);
   EncodedCommand membership(const State& state, std::uint64_t broker);
-  PartitionRef some_partition(const State& state);
-  const TopicInfo* some_topic(const State& state);
+  api::PartitionRef some_partition(const State& state);
+  const api::TopicInfo* some_topic(const State& state);
   std::string some_name();
+  Uuid some_writer();
+  std::int32_t some_guard();
+  std::int64_t some_timestamp();
 
   std::mt19937_64 random_;
+  RandomGroups groups_;
+  LevelRange levels_;
   LogBuilder log_;
   std::uint64_t next_id_ = 1;
   /// Generation of each broker number: a new one after its incarnation was forgotten.

@@ -10,7 +10,7 @@ bool is_config(const std::string& key, const std::string& value) {
   return !key.empty() && key.size() <= kConfigKeyBytesMax && value.size() <= kConfigValueBytesMax;
 }
 
-void apply_config(ConfigMap& configs, const std::string& key,
+void apply_config(api::ConfigMap& configs, const std::string& key,
                   const std::optional<std::string>& value) {
   auto at = std::lower_bound(configs.begin(), configs.end(), key,
                              [](const auto& pair, const std::string& k) { return pair.first < k; });

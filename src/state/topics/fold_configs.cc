@@ -11,14 +11,7 @@ namespace {
 
 using Altered = command::AlterConfigs::AlteredResource;
 
-// Kafka's resource types.
-constexpr std::int8_t kTopicResource = 2;
-constexpr std::int8_t kBrokerResource = 4;
-constexpr std::int8_t kClientMetricsResource =
-    static_cast<std::int8_t>(ResourceType::client_metrics);
-constexpr std::int8_t kGroupResource = static_cast<std::int8_t>(ResourceType::group);
-
-/// -1 for "" (all brokers); nothing unless it is a node id in its only spelling.
+/// Parses a node id in its canonical spelling. The empty name means all brokers and gives -1.
 std::optional<NodeId> node_of(const std::string& name) {
   if (name.empty()) return NodeId(-1);
   std::int32_t id = -1;
@@ -30,77 +23,79 @@ std::optional<NodeId> node_of(const std::string& name) {
 }
 
 /// Applies the changes to `configs`, or says why not.
-Refusal change(ConfigMap& configs, const Altered& resource, std::int32_t version) {
+api::Refusal change(api::ConfigMap& configs, const Altered& resource, std::int32_t version) {
   for (const auto& change : resource.changes) {
-    if (!is_config(change.key, change.value.value_or(""))) return Refusal::malformed;
+    if (!is_config(change.key, change.value.value_or(""))) return api::Refusal::malformed;
   }
   if (resource.guard_version != -1 && resource.guard_version != version)
-    return Refusal::guard_mismatch;
+    return api::Refusal::guard_mismatch;
   for (const auto& change : resource.changes) apply_config(configs, change.key, change.value);
   bool full = configs.size() > kConfigsPerResourceMax ||
               version == std::numeric_limits<std::int32_t>::max();
-  return full ? Refusal::limit_reached : Refusal::none;
+  return full ? api::Refusal::limit_reached : api::Refusal::none;
 }
 
 ItemOutcome alter_topic(FoldContext& context, const Altered& resource) {
   TopicTable& topics = context.tables.topics;
   const Topic* topic = topics.find(resource.resource_name);
-  if (topic == nullptr) return {Refusal::unknown_topic, 0};
-  const TopicInfo& info = topic->info();
-  ConfigMap configs = info.configs;
-  Refusal refusal = change(configs, resource, info.config_version);
-  if (refusal != Refusal::none) return {refusal, 0};
+  if (topic == nullptr) return {api::Refusal::unknown_topic, 0};
+  const api::TopicInfo& info = topic->info();
+  api::ConfigMap configs = info.configs;
+  api::Refusal refusal = change(configs, resource, info.config_version);
+  if (refusal != api::Refusal::none) return {refusal, 0};
   if (configs != info.configs) topics.set_configs(context.ledger(), info.id, std::move(configs));
-  return {Refusal::none, info.config_version};
+  return {api::Refusal::none, info.config_version};
 }
 
 ItemOutcome alter_broker(FoldContext& context, const Altered& resource) {
   BrokerTable& brokers = context.tables.brokers;
   std::optional<NodeId> node = node_of(resource.resource_name);
-  if (!node) return {Refusal::malformed, 0};
+  if (!node) return {api::Refusal::malformed, 0};
   const BrokerConfigs* present = brokers.configs(*node);
   if (present == nullptr && brokers.all_configs().size() >= kBrokerConfigNodesMax)
-    return {Refusal::limit_reached, 0};
-  ConfigMap configs = present != nullptr ? present->configs() : ConfigMap();
+    return {api::Refusal::limit_reached, 0};
+  api::ConfigMap configs = present != nullptr ? present->configs() : api::ConfigMap();
   std::int32_t version = present != nullptr ? present->version() : 0;
-  Refusal refusal = change(configs, resource, version);
-  if (refusal != Refusal::none) return {refusal, 0};
+  api::Refusal refusal = change(configs, resource, version);
+  if (refusal != api::Refusal::none) return {refusal, 0};
   bool changed = present != nullptr ? configs != present->configs() : !configs.empty();
   if (changed) brokers.set_configs(context.ledger(), *node, std::move(configs), ++version);
-  return {Refusal::none, version};
+  return {api::Refusal::none, version};
 }
 
 ItemOutcome alter_resource(FoldContext& context, const Altered& resource) {
   ResourceTable& resources = context.tables.resources;
-  const ResourceKey key{static_cast<ResourceType>(resource.resource_type), resource.resource_name};
-  if (key.name.empty() || key.name.size() > kResourceNameBytesMax) return {Refusal::malformed, 0};
+  const ResourceKey key{static_cast<api::ConfigResource>(resource.resource_type),
+                        resource.resource_name};
+  if (key.name.empty() || key.name.size() > kResourceNameBytesMax)
+    return {api::Refusal::malformed, 0};
   const ResourceConfigs* present = resources.find(key);
-  ConfigMap configs = present != nullptr ? present->configs() : ConfigMap();
+  api::ConfigMap configs = present != nullptr ? present->configs() : api::ConfigMap();
   const std::int32_t version = present != nullptr ? present->version() : 0;
-  Refusal refusal = change(configs, resource, version);
-  if (refusal != Refusal::none) return {refusal, 0};
-  if (configs == (present != nullptr ? present->configs() : ConfigMap()))
-    return {Refusal::none, version};
-  // One of them is the counter of versions.
+  api::Refusal refusal = change(configs, resource, version);
+  if (refusal != api::Refusal::none) return {refusal, 0};
+  if (configs == (present != nullptr ? present->configs() : api::ConfigMap()))
+    return {api::Refusal::none, version};
+  // One entry of the table is the counter of versions, not a resource.
   const bool full = present == nullptr && resources.all().size() > kConfigResourcesMax;
   if (full || resources.last_version() == std::numeric_limits<std::int32_t>::max())
-    return {Refusal::limit_reached, 0};
-  return {Refusal::none, resources.set(context.ledger(), key, std::move(configs))};
+    return {api::Refusal::limit_reached, 0};
+  return {api::Refusal::none, resources.set(context.ledger(), key, std::move(configs))};
 }
 
 }  // namespace
 
 void fold(FoldContext& context, const command::AlterConfigs& command, Verdict& verdict) {
   for (const Altered& resource : command.resources) {
-    if (resource.resource_type == kTopicResource) {
+    const auto type = static_cast<api::ConfigResource>(resource.resource_type);
+    if (type == api::ConfigResource::topic) {
       verdict.items.push_back(alter_topic(context, resource));
-    } else if (resource.resource_type == kBrokerResource) {
+    } else if (type == api::ConfigResource::broker) {
       verdict.items.push_back(alter_broker(context, resource));
-    } else if (resource.resource_type == kClientMetricsResource ||
-               resource.resource_type == kGroupResource) {
+    } else if (type == api::ConfigResource::client_metrics || type == api::ConfigResource::group) {
       verdict.items.push_back(alter_resource(context, resource));
     } else {
-      verdict.item(Refusal::malformed);
+      verdict.item(api::Refusal::malformed);
     }
   }
 }

@@ -13,7 +13,8 @@ char canonical(char c) { return c == '.' ? '_' : c; }
 }  // namespace
 
 bool is_topic_name(std::string_view name) {
-  if (name.empty() || name.size() > kTopicNameBytesMax || name == "." || name == "..") return false;
+  if (name.empty() || name.size() > api::kTopicNameBytesMax || name == "." || name == "..")
+    return false;
   return std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
            c == '_' || c == '-';

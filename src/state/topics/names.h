@@ -1,4 +1,6 @@
 // Topic names: Kafka's rules.
+//
+// Tests: topics_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -6,11 +8,11 @@
 
 namespace weir::state {
 
-/// 1 to 249 of [a-zA-Z0-9._-], but not "." or "..".
+/// A topic name has 1 to 249 characters of [a-zA-Z0-9._-] and is neither "." nor "..".
 bool is_topic_name(std::string_view name);
 /// Names that differ only in '.' and '_' collide (Kafka's metric names would be equal).
 bool names_collide(std::string_view a, std::string_view b);
-/// Equal for names that collide. Not a contract.
+/// Hashes colliding names alike. The result is never persisted, so the function may change.
 std::uint64_t collision_hash(std::string_view name);
 
 }  // namespace weir::state

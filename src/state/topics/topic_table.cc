@@ -45,7 +45,7 @@ const Topic* TopicTable::find(std::string_view name) const {
   return topic != nullptr && topic->info().name == name ? topic : nullptr;
 }
 
-Slot TopicTable::partition_slot(const PartitionRef& at) const {
+Slot TopicTable::partition_slot(const api::PartitionRef& at) const {
   const Topic* topic = find(at.topic);
   if (topic == nullptr || !std::in_range<std::size_t>(at.partition.value)) return kNoSlot;
   auto index = static_cast<std::size_t>(at.partition.value);
@@ -53,19 +53,19 @@ Slot TopicTable::partition_slot(const PartitionRef& at) const {
 }
 
 void TopicTable::visit(std::string_view from,
-                       const std::function<bool(const TopicInfo&)>& visit) const {
+                       const std::function<bool(const api::TopicInfo&)>& visit) const {
   for (auto at = in_order_.lower_bound(from); at != in_order_.end(); ++at) {
     if (!visit(topics_[*at].info())) return;
   }
 }
 
-void TopicTable::add(Ledger& ledger, TopicInfo info) {
+void TopicTable::add(Ledger& ledger, api::TopicInfo info) {
   Slot slot = topics_.allocate();
   ledger.edit(topics_[slot], [&](Topic& topic, EditKey key) {
     topic.change(key) = std::move(info);
     add_partitions(ledger, topic, key);
   });
-  const TopicInfo& added = topics_[slot].info();
+  const api::TopicInfo& added = topics_[slot].info();
   by_id_.insert(index_hash(added.id), slot,
                 [&](Slot other) { return index_hash(topics_[other].info().id); });
   by_name_.insert(collision_hash(added.name), slot,
@@ -78,7 +78,7 @@ void TopicTable::add_partitions(Ledger& ledger, Topic& topic, EditKey key) {
   auto count = narrow<std::size_t>(topic.info().partitions);
   slots.reserve(count);
   while (slots.size() < count) {
-    PartitionRef ref{topic.info().id, PartitionIndex(narrow<std::int32_t>(slots.size()))};
+    api::PartitionRef ref{topic.info().id, PartitionIndex(narrow<std::int32_t>(slots.size()))};
     Slot slot = partitions_.allocate();
     ledger.edit(partitions_[slot],
                 [&](Partition& partition, EditKey own) { partition.create(own, ref); });
@@ -111,9 +111,9 @@ void TopicTable::remove(Ledger& ledger, TopicId id) {
   topics_.release(slot);
 }
 
-void TopicTable::set_configs(Ledger& ledger, TopicId id, ConfigMap configs) {
+void TopicTable::set_configs(Ledger& ledger, TopicId id, api::ConfigMap configs) {
   ledger.edit(topics_[slot_of(id)], [&](Topic& topic, EditKey key) {
-    TopicInfo& info = topic.change(key);
+    api::TopicInfo& info = topic.change(key);
     info.configs = std::move(configs);
     info.config_version = narrow<std::int32_t>(std::int64_t{info.config_version} + 1);
   });

@@ -2,6 +2,8 @@
 //
 // Names are unique even if '.' and '_' are taken as one, so one index answers look-ups and the
 // collision check. A second one in name order serves listings.
+//
+// Tests: topics_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -9,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
+#include "api/catalog.h"
 #include "base/hash.h"
 #include "base/ids.h"
-#include "state/catalog.h"
 #include "state/ledger.h"
 #include "state/partitions/partition.h"
 #include "state/slab.h"
@@ -22,9 +24,9 @@ namespace weir::state {
 
 class Topic {
  public:
-  const TopicInfo& info() const { return info_; }
-  TopicInfo& change(EditKey) { return info_; }
-  /// Of each partition, by index.
+  const api::TopicInfo& info() const { return info_; }
+  api::TopicInfo& change(EditKey) { return info_; }
+  /// The slots of the topic's partitions, by partition index.
   const std::vector<Slot>& partitions() const { return partitions_; }
   std::vector<Slot>& change_partitions(EditKey) { return partitions_; }
 
@@ -35,7 +37,7 @@ class Topic {
   SnapshotMark mark;
 
  private:
-  TopicInfo info_;
+  api::TopicInfo info_;
   std::vector<Slot> partitions_;
 };
 
@@ -48,17 +50,18 @@ class TopicTable {
   const Topic* find(std::string_view name) const;
   /// The topic whose name collides with `name` (or is it).
   const Topic* find_collision(std::string_view name) const;
-  /// kNoSlot for an unknown topic or partition.
-  Slot partition_slot(const PartitionRef& at) const;
-  void visit(std::string_view from, const std::function<bool(const TopicInfo&)>& visit) const;
+  /// Returns the slot of a partition, or kNoSlot if the topic or partition is unknown.
+  Slot partition_slot(const api::PartitionRef& at) const;
+  void visit(std::string_view from, const std::function<bool(const api::TopicInfo&)>& visit) const;
 
-  /// `info.partitions` empty partitions are made as well. Nothing may have this id or collide.
-  void add(Ledger& ledger, TopicInfo info);
-  /// More partitions, up to `count`.
+  /// Adds a topic with `info.partitions` empty partitions. Its id must be new and its name not
+  /// collide.
+  void add(Ledger& ledger, api::TopicInfo info);
+  /// Adds empty partitions until the topic has `count`.
   void grow(Ledger& ledger, TopicId id, std::int32_t count);
   /// Takes the topic out; its partitions must have been emptied and are released.
   void remove(Ledger& ledger, TopicId id);
-  void set_configs(Ledger& ledger, TopicId id, ConfigMap configs);
+  void set_configs(Ledger& ledger, TopicId id, api::ConfigMap configs);
 
   Slab<Topic>& topics() { return topics_; }
 

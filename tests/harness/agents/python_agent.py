@@ -8,6 +8,7 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
 DELIVERY_SECONDS_MAX = 60
+READ_SECONDS_MAX = 90
 
 
 def to_text(data):
@@ -80,6 +81,22 @@ def consume(command):
     return {"records": records}
 
 
+def resume(command):
+    """The offsets that it reads of partition 0, from where the group is up to `until`."""
+    consumer = Consumer({"bootstrap.servers": command["bootstrap"], "group.id": command["group"],
+                         "client.id": command["group"], "enable.auto.commit": False})
+    offsets = []
+    try:
+        consumer.assign([TopicPartition(command["topic"], 0)])
+        while command["until"] - 1 not in offsets and (message := consumer.poll(READ_SECONDS_MAX)) is not None:
+            if message.error():
+                raise KafkaException(message.error())
+            offsets.append(message.offset())
+    finally:
+        consumer.close()
+    return {"offsets": offsets}
+
+
 def watermarks(command):
     consumer = Consumer({"bootstrap.servers": command["bootstrap"], "group.id": "not used"})
     try:
@@ -104,7 +121,7 @@ def topics(command):
             "brokers": sorted(found.brokers), "cluster": found.cluster_id}
 
 
-OPERATIONS = {f.__name__: f for f in (produce, consume, watermarks, create_topic, topics)}
+OPERATIONS = {f.__name__: f for f in (produce, consume, resume, watermarks, create_topic, topics)}
 
 
 def main():

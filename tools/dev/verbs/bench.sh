@@ -1,5 +1,5 @@
 # bench [ARGS…]: run weir and Apache Kafka in turn with the same clients (`bench --help`); `bench --micro [FILTER]` runs the micro-benchmarks, `bench --flame produce|consume FILE.svg` draws where a broker's time goes
-deps
+deps packages-test
 case ${1:-} in
   --micro | micro)
     mapfile -t names < <(programs _bench | grep -e "${2:-.}")

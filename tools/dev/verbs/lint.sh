@@ -1,5 +1,5 @@
-# lint [--fast|--changed]: all lints; --fast leaves clang-tidy out, --changed runs it on files that differ from HEAD only
-deps
+# lint [--fast|--changed]: all lints; --fast leaves clang-tidy out, --changed runs it only on changed files, as `./dev test` does
+deps packages-test
 . tools/dev/lint.sh
 case ${1:-} in
   --fast) lint_fast ;;

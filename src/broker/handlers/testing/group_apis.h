@@ -9,9 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
-#include "broker/kafka_error.h"
 #include "broker/testing/rig.h"
+#include "commitlog/forwarding_log_for_test.h"
 #include "commitlog/memory_log.h"
 #include "engine/cluster_engine.h"
 #include "objstore/memory_store.h"
@@ -29,36 +30,72 @@
 
 namespace weir::broker::handlers {
 
+/// A log whose store can go away.
+class SwitchedLog final : public commitlog::ForwardingLog {
+ public:
+  explicit SwitchedLog(commitlog::CommitLog& inner) : ForwardingLog(inner) {}
+
+  bool away = false;
+  /// While this is set, every request sleeps on it, and a write for longer than a read.
+  rt::Loop* slow_on = nullptr;
+
+  rt::Task<Result<commitlog::CreateOutcome>> create(Position at, BytesChain entry) override {
+    if (slow_on) co_await rt::sleep_for(*slow_on, 100ms);
+    if (away) co_return fail(ErrorCode::unavailable, "the store is away");
+    co_return co_await inner_.create(at, std::move(entry));
+  }
+  rt::Task<Result<std::optional<SharedBytes>>> read(Position at) override {
+    if (slow_on) co_await rt::sleep_for(*slow_on, 70ms);
+    if (away) co_return fail(ErrorCode::unavailable, "the store is away");
+    co_return co_await inner_.read(at);
+  }
+  std::string describe() const override { return "switched log"; }
+};
+
 /// A lone broker whose engine is the real one.
 class GroupApis : public ::testing::Test {
  protected:
-  GroupApis() {
+  explicit GroupApis(engine::Options options = {}, const Authorizer* authorizer = nullptr)
+      : options_(std::move(options)), authorizer_(authorizer) {
+    begin();
+    topic_ = create("t");
+  }
+  ~GroupApis() override { end(); }
+
+  /// Starts a broker on the store as it is, `later` than the first one began.
+  void begin(Duration later = 0s) {
     rig_ = std::make_unique<testing::Rig>(
         handler_table(),
         testing::RigOptions{
             .given = {{"group.initial.rebalance.delay.ms", "0"}, {"group.max.size", "3"}},
-            .make_engine = [this](rt::sim::SimNode& node) -> engine::Engine& {
-              return make(node);
-            }});
+            .make_engine = [this](rt::sim::SimNode& node) -> api::Engine& { return make(node); },
+            .seed = ++lives_,
+            .authorizer = authorizer_});
+    rig_->world.run_for(later);
     run(start(*engine_, rig_->node.loop()));
     client_ = std::make_unique<testing::RawClient>(rig_->connect());
-    topic_ = create("t");
   }
-  ~GroupApis() override {
+  void end() {
     client_.reset();
     rig_->drain();
     run(engine_->stop(rig_->node.loop().now() + 5s));
     // The engine dies before the world that its loop is of.
     engine_.reset();
+    rig_.reset();
   }
 
-  engine::Engine& make(rt::sim::SimNode& node) {
-    engine::Options options;
+  api::Engine& make(rt::sim::SimNode& node) {
+    engine::Options options = options_;
     options.endpoints.push_back({"plain", "plaintext", "broker", 9092});
     options.software_version = "test";
     engine_ = std::make_unique<engine::ClusterEngine>(
-        engine::ClusterEngine::Parts{node.loop(), node.random(), store_, log_, pool_, nullptr,
-                                     logger_, metrics_},
+        engine::ClusterEngine::Parts{.loop = node.loop(),
+                                     .random = node.random(),
+                                     .store = store_,
+                                     .log = log_,
+                                     .cache_pool = pool_,
+                                     .logger = logger_,
+                                     .metrics = metrics_},
         std::move(options));
     return *engine_;
   }
@@ -104,13 +141,16 @@ class GroupApis : public ::testing::Test {
   }
   wire::SyncGroupResponse sync(const std::string& member, std::int32_t generation,
                                std::int16_t version = 5) {
-    wire::SyncGroupRequest request{
-        .group_id = "g", .generation_id = generation, .member_id = member};
+    wire::SyncGroupRequest request{.group_id = "g",
+                                   .generation_id = generation,
+                                   .member_id = member,
+                                   .protocol_type = "consumer",
+                                   .protocol_name = "range"};
     request.assignments.push_back({member, SharedBytes::copy_of(as_bytes("assigned"))});
     return client_->call<wire::SyncGroupResponse>(request, version);
   }
-  /// The member of a stable group of one.
-  std::string settle() {
+  /// Makes a stable group of one member, and returns the id of that member.
+  std::string form_stable_group() {
     const wire::JoinGroupResponse joined = join_fully();
     EXPECT_EQ(joined.error_code, 0);
     EXPECT_EQ(sync(joined.member_id, joined.generation_id).error_code, 0);
@@ -146,8 +186,12 @@ class GroupApis : public ::testing::Test {
     return client_->call<wire::OffsetFetchResponse>(request, version);
   }
 
+  engine::Options options_;
+  const Authorizer* authorizer_;
+  std::uint64_t lives_ = 0;
   objstore::MemoryStore store_;
-  commitlog::MemoryLog log_;
+  commitlog::MemoryLog entries_;
+  SwitchedLog log_{entries_};
   testing::RecordingLogger logger_;
   Metrics metrics_;
   MemoryPool pool_{"cache", std::size_t{16} << 20};

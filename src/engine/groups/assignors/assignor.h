@@ -25,27 +25,27 @@ struct AssignableMember {
   std::optional<std::string> instance;
   /// Indexes into the topics of the input, ascending, each once.
   std::vector<std::size_t> topics;
-  /// Its last target.
-  state::PartitionList current;
+  /// The previous assignment gave the member these partitions.
+  api::PartitionList current;
 };
 
 struct AssignorInput {
-  /// By id, each once.
+  /// The topics are sorted by id, without repetition.
   std::vector<AssignableTopic> topics;
-  /// By id, each once.
+  /// The members are sorted by id, without repetition.
   std::vector<AssignableMember> members;
 };
 
 /// One list per member of the input, in its order.
-using Assignment = std::vector<state::PartitionList>;
+using Assignment = std::vector<api::PartitionList>;
 
-/// As even as the subscriptions allow, and as much of the last target kept as that allows.
+/// Spreads partitions as evenly as the subscriptions allow, and moves as few as that takes.
 Assignment assign_uniform(const AssignorInput& input);
 /// Topic by topic, contiguous ranges; static members first, by instance id. Topics with the same
 /// number of partitions and subscribers are cut alike.
 Assignment assign_range(const AssignorInput& input);
 
-/// By the name that clients use: `uniform` or `range`; anything else is uniform.
+/// Runs the assignor that clients call `uniform` or `range`. Any other name means uniform.
 Assignment assign(std::string_view assignor, const AssignorInput& input);
 bool is_assignor(std::string_view name);
 

@@ -36,10 +36,10 @@ AssignorInput input_of(std::vector<std::int32_t> partitions,
 /// Every partition of a subscribed topic once, and only to members that subscribe. Empty if so.
 std::string problem(const AssignorInput& input, const Assignment& assignment) {
   if (assignment.size() != input.members.size()) return "not one list per member";
-  std::map<state::PartitionRef, std::size_t> owners;
+  std::map<api::PartitionRef, std::size_t> owners;
   for (std::size_t m = 0; m < assignment.size(); ++m) {
     if (!std::ranges::is_sorted(assignment[m])) return "not sorted";
-    for (const state::PartitionRef& at : assignment[m]) {
+    for (const api::PartitionRef& at : assignment[m]) {
       if (!owners.emplace(at, m).second) return "a partition is given twice";
       bool subscribed = std::ranges::any_of(input.members[m].topics, [&](std::size_t t) {
         return input.topics[t].id == at.topic && at.partition.value < input.topics[t].partitions;
@@ -58,7 +58,7 @@ std::string problem(const AssignorInput& input, const Assignment& assignment) {
 }
 
 std::size_t spread(const Assignment& assignment) {
-  auto [low, high] = std::ranges::minmax(assignment, {}, &state::PartitionList::size);
+  auto [low, high] = std::ranges::minmax(assignment, {}, &api::PartitionList::size);
   return high.size() - low.size();
 }
 
@@ -66,7 +66,7 @@ std::size_t spread(const Assignment& assignment) {
 std::size_t moves(const AssignorInput& input, const Assignment& assignment) {
   std::size_t count = 0;
   for (std::size_t m = 0; m < assignment.size(); ++m)
-    for (const state::PartitionRef& at : input.members[m].current)
+    for (const api::PartitionRef& at : input.members[m].current)
       if (!state::contains(assignment[m], at)) ++count;
   return count;
 }
@@ -75,24 +75,24 @@ void adopt(AssignorInput& input, const Assignment& assignment) {
   for (std::size_t m = 0; m < assignment.size(); ++m) input.members[m].current = assignment[m];
 }
 
-TEST(Assignors, TheCheckerSeesABadAssignment) {
+TEST(Assignors, the_checker_sees_a_bad_assignment) {
   AssignorInput input = input_of({2}, {{0}, {}});
-  state::PartitionRef first{topic_id(0), PartitionIndex(0)};
-  state::PartitionRef second{topic_id(0), PartitionIndex(1)};
+  api::PartitionRef first{topic_id(0), PartitionIndex(0)};
+  api::PartitionRef second{topic_id(0), PartitionIndex(1)};
   EXPECT_EQ(problem(input, {{first, second}, {}}), "");
   EXPECT_NE(problem(input, {{first}, {}}), "");
   EXPECT_NE(problem(input, {{first}, {second}}), "");
   EXPECT_NE(problem(input, {{first, first, second}, {}}), "");
 }
 
-TEST(Uniform, SharesEvenlyWhereAllReadTheSame) {
+TEST(Uniform, shares_evenly_where_all_read_the_same) {
   AssignorInput input = input_of({7, 4}, {{0, 1}, {0, 1}, {0, 1}});
   Assignment out = assign_uniform(input);
   EXPECT_EQ(problem(input, out), "");
   EXPECT_LE(spread(out), 1U);
 }
 
-TEST(Uniform, OneJoinAmongAThousandMovesOnlyWhatMustMove) {
+TEST(Uniform, one_join_among_a_thousand_moves_only_what_must_move) {
   AssignorInput input =
       input_of({10'000}, std::vector<std::vector<std::size_t>>(1'000, std::vector<std::size_t>{0}));
   adopt(input, assign_uniform(input));
@@ -104,14 +104,14 @@ TEST(Uniform, OneJoinAmongAThousandMovesOnlyWhatMustMove) {
   EXPECT_GE(out.back().size(), 9U);
 }
 
-TEST(Uniform, NothingMovesWhenNothingChanged) {
+TEST(Uniform, nothing_moves_when_nothing_changed) {
   AssignorInput input = input_of({7, 4, 9}, {{0, 1}, {1, 2}, {0, 2}, {0, 1, 2}});
   Assignment first = assign_uniform(input);
   adopt(input, first);
   EXPECT_EQ(assign_uniform(input), first);
 }
 
-TEST(Uniform, DifferentSubscriptionsAreBalancedAsFarAsTheyAllow) {
+TEST(Uniform, different_subscriptions_are_balanced_as_far_as_they_allow) {
   AssignorInput input = input_of({8, 2}, {{0}, {0, 1}, {1}});
   Assignment out = assign_uniform(input);
   EXPECT_EQ(problem(input, out), "");
@@ -120,7 +120,7 @@ TEST(Uniform, DifferentSubscriptionsAreBalancedAsFarAsTheyAllow) {
   EXPECT_EQ(out[2].size(), 2U);
 }
 
-TEST(Uniform, RandomChangesKeepItWholeAndEven) {
+TEST(Uniform, random_changes_keep_it_whole_and_even) {
   std::uint32_t seed = std::random_device()();
   SCOPED_TRACE("seed " + std::to_string(seed));
   std::mt19937 random(seed);
@@ -145,7 +145,7 @@ TEST(Uniform, RandomChangesKeepItWholeAndEven) {
   }
 }
 
-TEST(Range, CutsEachTopicIntoContiguousPieces) {
+TEST(Range, cuts_each_topic_into_contiguous_pieces) {
   AssignorInput input = input_of({5, 5}, {{0, 1}, {0, 1}});
   Assignment out = assign_range(input);
   EXPECT_EQ(problem(input, out), "");
@@ -155,7 +155,7 @@ TEST(Range, CutsEachTopicIntoContiguousPieces) {
   EXPECT_EQ(out[1][0].partition, PartitionIndex(3));
 }
 
-TEST(Range, StaticMembersComeFirstByTheirInstance) {
+TEST(Range, static_members_come_first_by_their_instance) {
   AssignorInput input = input_of({2}, {{0}, {0}});
   input.members[0].instance = "b";
   input.members[1].instance = "a";
@@ -164,7 +164,7 @@ TEST(Range, StaticMembersComeFirstByTheirInstance) {
   EXPECT_EQ(out[0][0].partition, PartitionIndex(1));
 }
 
-TEST(Assignors, NobodyGetsNothing) {
+TEST(Assignors, nobody_gets_nothing) {
   EXPECT_TRUE(assign_uniform(input_of({3}, {})).empty());
   EXPECT_TRUE(assign_range(input_of({}, {{}})).front().empty());
   EXPECT_TRUE(assign_uniform(input_of({3}, {{}})).front().empty());

@@ -76,7 +76,7 @@ class Uniform {
     }
     for (std::size_t m = 0; m < input_.members.size(); ++m) {
       const AssignableMember& member = input_.members[m];
-      for (const state::PartitionRef& at : member.current) {
+      for (const api::PartitionRef& at : member.current) {
         std::size_t topic = topic_of(member, at.topic);
         if (topic == kNobody || at.partition.value < 0) continue;
         auto partition = static_cast<std::size_t>(at.partition.value);
@@ -178,7 +178,7 @@ class Uniform {
 
   const AssignorInput& input_;
   bool same_ = true;
-  /// Of each partition, by topic.
+  /// The member that owns each partition, by topic.
   std::vector<std::vector<std::size_t>> owners_;
   std::vector<std::vector<std::size_t>> subscribers_;
   std::vector<std::size_t> load_;

@@ -32,6 +32,7 @@ public final class Agent {
       switch (command.get("op").asText()) {
         case "produce": return RecordOps.produce(command);
         case "consume": return RecordOps.consume(command);
+        case "resume": return RecordOps.resume(command);
         case "tool": return ToolOps.run(command);
         default: return AdminOps.run(command);
       }

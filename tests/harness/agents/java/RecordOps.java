@@ -115,6 +115,25 @@ final class RecordOps {
     return Agent.JSON.createObjectNode().set("records", records);
   }
 
+  /** The offsets that it reads of partition 0, from where the group is up to `until`. */
+  static JsonNode resume(JsonNode command) {
+    Properties properties = properties(command);
+    properties.put("group.id", command.get("group").asText());
+    properties.put("client.id", command.get("group").asText());
+    properties.put("enable.auto.commit", "false");
+    ArrayNode offsets = Agent.JSON.createArrayNode();
+    try (var consumer = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      consumer.assign(List.of(new TopicPartition(command.get("topic").asText(), 0)));
+      for (long next = 0; next < command.get("until").asLong(); ) {
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+          offsets.add(record.offset());
+          next = record.offset() + 1;
+        }
+      }
+    }
+    return Agent.JSON.createObjectNode().set("offsets", offsets);
+  }
+
   private static ObjectNode json(ConsumerRecord<byte[], byte[]> record) {
     ObjectNode fields = Agent.JSON.createObjectNode().put("partition", record.partition()).put("offset", record.offset())
         .put("key", record.key()).put("value", record.value()).put("timestamp", record.timestamp());

@@ -1,0 +1,93 @@
+#include "app/broker_setup.h"
+
+#include <unistd.h>
+
+#include <array>
+#include <span>
+#include <vector>
+
+#include "app/machine.h"
+#include "base/units.h"
+#include "broker/config/config_def.h"
+#include "cli/option_table.h"
+#include "engine/limits.h"
+
+namespace weir::app {
+namespace {
+
+/// A memory limit protects nothing if the machine runs out first.
+Result<void> check_memory(const BrokerOptions& options) {
+  const std::uint64_t wanted = memory_of(options), present = memory_of_machine();
+  if (wanted <= present) return {};
+  return fail(ErrorCode::invalid_argument,
+              "--memory " + format_size(wanted) + " is more than the " +
+                  format_size(present >> 20 << 20) +
+                  " that this machine or container has; give a quarter to a half of that");
+}
+
+std::string advice_for_unknown(std::string_view name) {
+  std::vector<std::string_view> names;
+  for (const broker::config::ConfigDef& def : broker::config::broker_defs())
+    names.emplace_back(def.name);
+  // The name of a topic's config is a likely slip for that of its default.
+  const auto* of_topic = broker::config::find_def(broker::config::topic_defs(), name);
+  const std::string_view meant = of_topic ? of_topic->synonym : cli::closest(name, names);
+  if (meant.empty()) return "check its spelling, or leave it out";
+  return "did you mean " + std::string(meant) + "?";
+}
+
+/// A typing error must not become a broker that silently runs with defaults.
+Result<void> check_kafka_options(const BrokerOptions& options) {
+  for (const KafkaOption& option : options.kafka) {
+    const broker::config::ConfigDef* def =
+        broker::config::find_def(broker::config::broker_defs(), option.name);
+    if (!def)
+      return fail(ErrorCode::invalid_argument,
+                  option.source + ": there is no Kafka broker option \"" + option.name + "\"; " +
+                      advice_for_unknown(option.name));
+    std::string problem = broker::config::value_problem(*def, option.value);
+    if (!problem.empty()) return fail(ErrorCode::invalid_argument, option.source + ": " + problem);
+  }
+  return {};
+}
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  if (::gethostname(name.data(), name.size() - 1) != 0 || name[0] == 0) return "localhost";
+  return name.data();
+}
+
+}  // namespace
+
+Result<void> check_setup(const BrokerOptions& options, Logger& logger) {
+  WEIR_TRY(check_kafka_options(options));
+  WEIR_TRY(check_memory(options));
+  if (options.inline_bytes_max > engine::kInlineBytesMax)
+    logger.warn("inline_bytes_lowered",
+                {{"to", format_size(engine::kInlineBytesMax)},
+                 {"advice", "a log entry holds no more; lower --inline-bytes"}});
+  return {};
+}
+
+std::uint64_t memory_of(const BrokerOptions& options) {
+  return options.memory_bytes.value_or(memory_default());
+}
+
+broker::config::StaticValues kafka_values(const BrokerOptions& options) {
+  broker::config::StaticValues values;
+  for (const KafkaOption& option : options.kafka)
+    values.insert_or_assign(option.name, option.value);
+  return values;
+}
+
+api::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption& listen,
+                                const rt::Endpoint& bound) {
+  const AdvertiseOption* advertised = options.advertised(listen);
+  rt::Endpoint at = advertised ? advertised->at : rt::Endpoint{listen.at.host, bound.port};
+  if (at.port == 0) at.port = bound.port;
+  if (at.host.empty() || at.host == "*" || at.host == "0.0.0.0" || at.host == "::")
+    at.host = host_name();
+  return {listen.name, std::string(to_string(listen.protocol)), at.host, at.port};
+}
+
+}  // namespace weir::app

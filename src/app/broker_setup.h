@@ -1,0 +1,28 @@
+// What a broker's options come to on this machine, and whether they can hold there.
+//
+// Tests: end to end only, in tests/e2e.
+#pragma once
+
+#include <cstdint>
+
+#include "api/catalog.h"
+#include "app/options.h"
+#include "broker/config/sources.h"
+
+namespace weir::app {
+
+/// Checks the options against this machine, and warns of any that is not used as given. Errors:
+/// invalid_argument, with what to do.
+Result<void> check_setup(const BrokerOptions& options, Logger& logger);
+
+/// Returns the bytes of `--memory`, or its default.
+std::uint64_t memory_of(const BrokerOptions& options);
+broker::config::StaticValues kafka_values(const BrokerOptions& options);
+
+/// What clients are told: the advertised address where there is one, with the bound port where it
+/// says 0. An address that means every interface is no address for a client, and one that all
+/// machines share ("localhost") would let the brokers of two machines displace each other.
+api::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption& listen,
+                                const rt::Endpoint& bound);
+
+}  // namespace weir::app

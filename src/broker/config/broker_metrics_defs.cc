@@ -1,0 +1,27 @@
+// Broker configs of Apache Kafka 4.4.0 for metrics and client telemetry.
+#include "broker/config/tables.h"
+
+namespace weir::broker::config {
+
+using namespace checks;
+
+constexpr ConfigDef kBrokerMetricsRows[] = {
+    {"kafka.metrics.polling.interval.secs", ConfigType::int32, "10", at_least(1), Change::never, "",
+     "How often Kafka's own metrics are read."},
+    {"kafka.metrics.reporters", ConfigType::list, "", any(), Change::never, "",
+     "Java classes that report metrics. Not supported."},
+    {"metric.reporters", ConfigType::list, "org.apache.kafka.common.metrics.JmxReporter", any(),
+     Change::cluster_wide, "",
+     "Java classes that report metrics. Not supported; see the admin address."},
+    {"metrics.num.samples", ConfigType::int32, "2", at_least(1), Change::never, "",
+     "Samples that Kafka keeps per metric."},
+    {"metrics.recording.level", ConfigType::string, "INFO", any(), Change::never, "",
+     "Least level of the metrics that Kafka records."},
+    {"metrics.sample.window.ms", ConfigType::int64, "30000", at_least(1), Change::never, "",
+     "Length of a sample of Kafka's metrics."},
+    {"telemetry.max.bytes", ConfigType::int32, "1048576", at_least(1), Change::never, "",
+     "Most bytes of metrics that a client may push at a time."},
+};
+Defs broker_metrics_defs() { return kBrokerMetricsRows; }
+
+}  // namespace weir::broker::config

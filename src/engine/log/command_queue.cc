@@ -1,0 +1,146 @@
+#include "engine/log/command_queue.h"
+
+#include <algorithm>
+
+#include "base/narrow.h"
+#include "engine/limits.h"
+#include "state/commands/advance_horizon.h"
+#include "state/limits.h"
+
+namespace weir::engine {
+
+namespace {
+
+static_assert(commitlog::kEntryBytesMax <= state::kEntryCommandBytesMax,
+              "the fold must decompress whatever the queue offers");
+static_assert(kEntryCommandsMax < state::kEntryCommandsMax);
+
+/// The fields of AppendSpans other than its columns take less than this.
+constexpr std::size_t kAppendFieldsBytes = 128;
+
+std::size_t bytes_of(const Proposal& proposal) {
+  if (!proposal.inline_spans) return proposal.body.size();
+  return kAppendFieldsBytes + proposal.inline_spans->columns.size() + proposal.inline_data.size();
+}
+
+bool is_abandoned(const PendingCommand& command) {
+  return command.sink && command.sink->abandoned();
+}
+
+}  // namespace
+
+Result<void> CommandQueue::push(PendingCommand command) {
+  if (const std::size_t bytes = bytes_of(command.proposal); bytes > kCommandBytesMax)
+    return fail(ErrorCode::too_large,
+                "the change takes " + std::to_string(bytes) + " bytes, and the commit log allows " +
+                    std::to_string(kCommandBytesMax) + "; send less in one request");
+  const std::size_t body = command.proposal.body.size();
+  if (commands_.size() >= kPendingCommandsMax ||
+      (body > kSmallCommandBytes && body_bytes_ + body > kPendingCommandBytesMax))
+    return fail(ErrorCode::unavailable, "too many changes are waiting for the commit log");
+  body_bytes_ += body;
+  commands_.push_back(std::move(command));
+  return {};
+}
+
+std::vector<PendingCommand> CommandQueue::renumber(Incarnation incarnation,
+                                                   PendingCommand registration) {
+  ENSURE(offered_ == 0);
+  incarnation_ = incarnation;
+  first_ = CommandCounter(1);
+  body_bytes_ += registration.proposal.body.size();
+  commands_.push_front(std::move(registration));
+  return take_if([](const PendingCommand& command) {
+    return command.proposal.names_own_object || command.proposal.dies_with_incarnation;
+  });
+}
+
+CommandQueue::Offer CommandQueue::offer() {
+  Offer offer;
+  offer.group.incarnation = incarnation_;
+  offer.group.first = first_;
+  if (offers_empty_) return offer;
+  std::size_t command_bytes = 0;
+  const std::size_t commands_max = offered_ > 0 ? offered_ : kEntryCommandsMax;
+  for (PendingCommand& command : commands_) {
+    Proposal& proposal = command.proposal;
+    if (command_bytes + offer.inline_data.size() + bytes_of(proposal) > kCommandBytesMax) break;
+    SharedBytes body = proposal.body;
+    if (proposal.inline_spans) {
+      proposal.inline_spans->inline_offset = narrow<std::int64_t>(offer.inline_data.size());
+      body = encode_body(*proposal.inline_spans);
+      offer.inline_data.append(proposal.inline_data);
+    }
+    command_bytes += body.size();
+    offer.group.commands.push_back({proposal.type, std::move(body)});
+    if (offer.group.commands.size() >= commands_max || command_bytes >= kEntryCommandBytesMax)
+      break;
+    // Flushes behind it are judged by the new horizon before they are offered (flush_queue.h).
+    if (proposal.type == state::command::AdvanceHorizon::kType) break;
+  }
+  ENSURE(!offer.group.commands.empty());
+  offered_before_ = std::exchange(offered_, offer.group.commands.size());
+  return offer;
+}
+
+void CommandQueue::offer_refused() { release_offered(offered_before_); }
+
+bool CommandQueue::begin_empty_offers() {
+  return offered_ > 0 && !std::exchange(offers_empty_, true);
+}
+
+void CommandQueue::position_folded() {
+  offers_empty_ = false;
+  release_offered(0);
+}
+
+void CommandQueue::release_offered(std::size_t still_offered) {
+  const bool any_abandoned = std::any_of(commands_.begin(), first_free(), is_abandoned);
+  offered_ = offered_before_ = std::min(offered_, still_offered);
+  if (any_abandoned) take_if(is_abandoned);
+}
+
+PendingCommand CommandQueue::pop_front() {
+  PendingCommand command = std::move(commands_.front());
+  commands_.pop_front();
+  first_ = first_.next();
+  body_bytes_ -= command.proposal.body.size();
+  if (offered_ > 0) --offered_;
+  return command;
+}
+
+/// Offered commands stay, and so does a registration: nothing else counts as command 1.
+std::deque<PendingCommand>::iterator CommandQueue::first_free() {
+  const std::size_t staying = std::max<std::size_t>(offered_, first_.value == 1 ? 1 : 0);
+  return commands_.begin() + narrow<std::ptrdiff_t>(staying);
+}
+
+bool CommandQueue::withdraw(const ProposalSink& sink) {
+  auto found = std::find_if(first_free(), commands_.end(),
+                            [&](const PendingCommand& each) { return each.sink.get() == &sink; });
+  if (found == commands_.end()) return false;
+  body_bytes_ -= found->proposal.body.size();
+  commands_.erase(found);
+  return true;
+}
+
+std::vector<PendingCommand> CommandQueue::take_largest(Which which) {
+  auto weight = [which](const PendingCommand& command) {
+    return command.sink || which == Which::any ? bytes_of(command.proposal) : 0;
+  };
+  std::size_t largest = 0;
+  for (auto at = first_free(); at != commands_.end(); ++at)
+    largest = std::max(largest, weight(*at));
+  return take_if([&](const PendingCommand& command) { return weight(command) > largest / 2; });
+}
+
+std::vector<PendingCommand> CommandQueue::take_if(const Choice& chosen) {
+  auto rest = std::stable_partition(first_free(), commands_.end(), std::not_fn(chosen));
+  std::vector<PendingCommand> taken(std::make_move_iterator(rest),
+                                    std::make_move_iterator(commands_.end()));
+  commands_.erase(rest, commands_.end());
+  for (const PendingCommand& command : taken) body_bytes_ -= command.proposal.body.size();
+  return taken;
+}
+
+}  // namespace weir::engine

@@ -1,0 +1,244 @@
+#include "engine/log/entry_writer.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "engine/limits.h"
+
+namespace weir::engine {
+
+namespace {
+
+using Action = CreateFsm::Action;
+using Answer = CreateFsm::Answer;
+
+constexpr Duration kBackoffFirst = 5ms;
+constexpr Duration kBackoffMax = 1s;
+/// An error that a person must correct does not go away within milliseconds.
+constexpr Duration kBackoffConfiguration = 2s;
+
+}  // namespace
+
+struct EntryWriter::Attempt {
+  CreateFsm fsm;
+  Position at;
+  Nonce nonce;
+  BytesChain bytes;
+  /// The fold needs only this part of `bytes`, which ends before the inline section.
+  SharedBytes head;
+  std::size_t commands = 0;
+  /// A win proves the barriers that were requested before the create began.
+  std::uint64_t barriers = 0;
+  /// The create did not clearly win, but the log answered it in good time.
+  bool lost_promptly = false;
+  /// This entry was read at the position after the create.
+  std::optional<SharedBytes> found;
+};
+
+EntryWriter::EntryWriter(Parts parts, Source source, Duration commit_gap)
+    : parts_(parts),
+      source_(std::move(source)),
+      commit_gap_(commit_gap),
+      wake_(parts.loop),
+      entries_written_(parts.metrics.counter("weir_log_entries_written_total",
+                                             "Entries that this broker created in the commit log")),
+      creates_lost_(
+          parts.metrics.counter("weir_log_creates_lost_total",
+                                "Creates that found the position taken or stayed unclear")),
+      create_errors_(parts.metrics.counter("weir_log_create_errors_total",
+                                           "Creates that the store refused or could not apply")),
+      commit_seconds_(parts.metrics.histogram("weir_log_create_seconds",
+                                              "Time of one create of a log entry", 1e-6)) {}
+
+rt::Task<void> EntryWriter::run() {
+  Duration backoff = kBackoffFirst;
+  // A stopping broker does not register again, so commands that wait for that are given up.
+  auto over = [this] { return give_up_ && (!has_work() || parts_.loop.now() >= *give_up_); };
+  while (!over()) {
+    if (std::exchange(answered_, false)) trying_since_.reset();
+    if (!has_work()) {
+      co_await wake_.wait();  // No deadline: `wake` and `stop` notify.
+      continue;
+    }
+    MonoTime due = next_start();
+    if (parts_.loop.now() < due) {
+      // `stop` ends the wait, which may be seconds.
+      co_await wake_.wait_until(due);
+      continue;
+    }
+    if (!trying_since_) trying_since_ = parts_.loop.now();
+    co_await read_what_others_wrote();
+    if (!has_work()) continue;
+    auto progressed = co_await write_once();
+    if (progressed && *progressed) {
+      backoff = kBackoffFirst;
+      continue;
+    }
+    const Error error = progressed
+                            ? Error{ErrorCode::unknown_outcome, "no create had a clear answer"}
+                            : progressed.error();
+    trouble_.failed(parts_.loop.now(), error);
+    if (!progressed) report(error);
+    // Nothing frees disk space while the broker is stopping.
+    if (give_up_ && error.is(ErrorCode::out_of_space)) break;
+    bool fix_needed = error.is(ErrorCode::configuration);
+    Duration pause = fix_needed ? kBackoffConfiguration : backoff;
+    std::uint64_t jitter = parts_.random.below(static_cast<std::uint64_t>(pause.count()));
+    co_await rt::sleep_for(parts_.loop,
+                           pause / 2 + Duration(static_cast<std::int64_t>(jitter / 2)));
+    backoff = std::min(backoff * 2, kBackoffMax);
+  }
+}
+
+void EntryWriter::stop(MonoTime give_up) {
+  give_up_ = give_up;
+  wake_.notify_all();
+}
+
+bool EntryWriter::has_work() const {
+  const CommandQueue& queue = source_.queue;
+  const Follower& follower = parts_.follower;
+  if (queue.empty() || !follower.halted().empty() || follower.truncated() || follower.vanished())
+    return false;
+  // The fold refuses all commands of an unknown incarnation, except its registration.
+  return queue.first().value == 1 || follower.state().is_registered(queue.incarnation());
+}
+
+MonoTime EntryWriter::next_start() {
+  MonoTime gap_over = last_start_ + commit_gap_;
+  if (!parts_.pacer.active() || give_up_) return gap_over;
+  return std::max(gap_over,
+                  std::min(parts_.pacer.when(1), last_start_ + parts_.pacer.commit_gap_max()));
+}
+
+/// A failed read is no obstacle: the create finds out by itself.
+rt::Task<void> EntryWriter::read_what_others_wrote() {
+  if (!parts_.pacer.active() || parts_.follower.state().brokers().size() <= 1) co_return;
+  auto found = co_await parts_.follower.read_next();
+  while (found && *found) found = co_await parts_.follower.read_next();
+}
+
+EntryWriter::Attempt EntryWriter::build_attempt() {
+  using enum CreateFsm::Log;
+  Attempt attempt{.fsm = CreateFsm(parts_.log.guards_floor() ? local : remote)};
+  attempt.at = parts_.follower.next();
+  attempt.nonce = parts_.random.id128<Nonce>();
+  const state::State& state = parts_.follower.state();
+
+  auto [group, inline_data] = source_.queue.offer();
+  attempt.commands = group.commands.size();
+
+  state::EntryHeader header;
+  header.cluster_tag = state::cluster_tag_of(state.cluster_id());
+  header.position = attempt.at;
+  header.previous = state.nonce();
+  header.nonce = attempt.nonce;
+  header.writer = source_.queue.incarnation();
+  header.wall = parts_.loop.wall_now();
+  header.level = state.level();
+  attempt.bytes = state::encode_entry(header, std::span(&group, 1), inline_data);
+  attempt.head = attempt.bytes.parts().front();
+  return attempt;
+}
+
+/// Makes one attempt. Returns whether its position is folded now.
+rt::Task<Result<bool>> EntryWriter::write_once() {
+  Attempt attempt = build_attempt();
+  for (Action action = Action::create; action != Action::finish;) {
+    Result<Answer> answer = co_await perform(action, attempt);
+    action = attempt.fsm.step({.answer = std::move(answer), .folded = how_far_folded(attempt)});
+  }
+  // Some stores answer a lost race unclearly, but at once.
+  if (attempt.lost_promptly && attempt.fsm.result().value_or(false)) note_answered();
+  co_return attempt.fsm.result();
+}
+
+rt::Task<Result<Answer>> EntryWriter::perform(Action action, Attempt& attempt) {
+  Follower& follower = parts_.follower;
+  switch (action) {
+    case Action::create: co_return co_await create(attempt);
+    case Action::read_entry: {
+      auto found = co_await parts_.log.read(attempt.at);
+      if (!found) co_return std::unexpected(found.error());
+      attempt.found = std::move(*found);
+      co_return attempt.found ? Answer::found : Answer::absent;
+    }
+    case Action::read_floor: {
+      auto floor = co_await parts_.log.read_floor();
+      if (!floor) co_return std::unexpected(floor.error());
+      co_return attempt.at < *floor ? Answer::below_floor : Answer::done;
+    }
+    case Action::confirm: WEIR_CO_TRY(co_await follower.confirm(attempt.at)); break;
+    case Action::renew_proof: follower.proof().proved_since(last_start_); break;
+    case Action::fold_written: WEIR_CO_TRY(follower.offer(attempt.at, attempt.head)); break;
+    case Action::fold_read: WEIR_CO_TRY(follower.offer(attempt.at, *attempt.found)); break;
+    case Action::prove_barriers: follower.note_barriers_proved(attempt.barriers); break;
+    case Action::release_offer: source_.queue.offer_refused(); break;
+    case Action::make_room: source_.make_room(attempt.fsm.result().error()); break;
+    case Action::note_truncated: follower.note_truncated(attempt.at); break;
+    case Action::check_tail: co_await follower.check_tail(); break;
+    case Action::halt: follower.halt_if_log_is_gone(attempt.fsm.result().error()); break;
+    case Action::finish: break;
+  }
+  co_return Answer::done;
+}
+
+rt::Task<Result<Answer>> EntryWriter::create(Attempt& attempt) {
+  last_start_ = parts_.loop.now();
+  attempt.barriers = parts_.follower.barriers_wanted();
+  parts_.pacer.spend(1);
+  auto outcome = co_await parts_.log.create(attempt.at, std::move(attempt.bytes));
+  const Duration took = parts_.loop.now() - last_start_;
+  commit_seconds_.observe(static_cast<std::uint64_t>(took / 1us));
+  if (!outcome) co_return std::unexpected(outcome.error());
+
+  const bool won = *outcome == commitlog::CreateOutcome::won;
+  const bool clear = *outcome != commitlog::CreateOutcome::unknown;
+  if (clear)
+    note_answered();
+  else if (stalled_for() >= kTroubleShownAfter)
+    report({ErrorCode::unknown_outcome, "a create had no clear answer"});
+  (won ? entries_written_ : creates_lost_).add();
+  parts_.decisions.record(parts_.loop.now(),
+                          won ? DecisionKind::entry_won : DecisionKind::entry_lost,
+                          {static_cast<std::int64_t>(attempt.at.value),
+                           static_cast<std::int64_t>(attempt.commands), took / 1us});
+  if (won) co_return Answer::won;
+  attempt.lost_promptly = took < kTroubleShownAfter;
+  co_return clear ? Answer::exists : Answer::unclear;
+}
+
+CreateFsm::Folded EntryWriter::how_far_folded(const Attempt& attempt) const {
+  using enum CreateFsm::Folded;
+  if (attempt.at >= parts_.follower.next()) return not_yet;
+  return parts_.follower.state().nonce() == attempt.nonce ? ours_last : other_last;
+}
+
+/// The attempt may still hang in a read and hold up all that follows. So this only restarts the
+/// clock of the stall, and `run` stops it.
+void EntryWriter::note_answered() {
+  answered_ = true;
+  if (trying_since_) trying_since_ = parts_.loop.now();
+  trouble_.succeeded();
+}
+
+Duration EntryWriter::stalled_for() const {
+  return trying_since_ ? parts_.loop.now() - *trying_since_ : Duration(0);
+}
+
+std::string EntryWriter::trouble() const {
+  if (stalled_for() < kTroubleShownAfter) return {};
+  return "the commit log at " + parts_.log.describe() +
+         (trouble_.since() ? " takes no entries: " + trouble_.what() : " does not answer");
+}
+
+void EntryWriter::report(const Error& error) {
+  create_errors_.add();
+  bool person = error.is(ErrorCode::configuration);
+  parts_.logger.write(person ? LogLevel::error : LogLevel::warn,
+                      person ? "commit_refused" : "commit_failed",
+                      {{"log", parts_.log.describe()}, {"error", describe(error)}});
+}
+
+}  // namespace weir::engine
