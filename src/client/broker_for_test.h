@@ -19,6 +19,7 @@
 #include "base/narrow.h"
 #include "client/calls.h"
 #include "client/groups_for_test.h"
+#include "client/kafka_error.h"
 #include "client/partition_for_test.h"
 #include "record/batch_view.h"
 #include "rt/scope.h"
@@ -29,10 +30,6 @@ namespace weir::client {
 
 class TestBroker {
  public:
-  static constexpr std::int16_t kUnknownTopic = 3;
-  static constexpr std::int16_t kOutOfRange = 1;
-  static constexpr std::int16_t kTopicExists = 36;
-
   using Partition = TestPartition;
   using Topic = TestTopic;
 
@@ -174,7 +171,7 @@ class TestBroker {
   std::optional<BytesChain> api_versions(const Call& call) {
     wire::ApiVersionsResponse response;
     if (call.version() > api_versions_max) {
-      response.error_code = 35;
+      response.error_code = wire::code(KafkaError::unsupported_version);
       return encode_answer(call, response, 0);
     }
     for (const wire::ApiInfo& api : wire::api_table())
@@ -198,7 +195,7 @@ class TestBroker {
       item.name = name;
       auto found = topics.find(name);
       if (found == topics.end()) {
-        item.error_code = kUnknownTopic;
+        item.error_code = wire::code(KafkaError::unknown_topic_or_partition);
         continue;
       }
       item.topic_id = found->second.id;
@@ -256,7 +253,7 @@ class TestBroker {
         if (partition)
           result.error_code = partition->append(data.records->flatten(), result.base_offset);
         else
-          result.error_code = kUnknownTopic;
+          result.error_code = wire::code(KafkaError::unknown_topic_or_partition);
       }
     }
     if (request.acks == 0) return BytesChain();
@@ -277,7 +274,8 @@ class TestBroker {
         result.partition_index = asked.partition;
         Partition* partition = find(topic.topic, asked.partition);
         if (!partition || asked.fetch_offset > partition->end) {
-          result.error_code = partition ? kOutOfRange : kUnknownTopic;
+          result.error_code = partition ? wire::code(KafkaError::offset_out_of_range)
+                                        : wire::code(KafkaError::unknown_topic_or_partition);
           continue;
         }
         result.high_watermark = partition->end;
@@ -305,7 +303,7 @@ class TestBroker {
         auto& result = item.partitions.emplace_back();
         result.partition_index = asked.partition_index;
         if (!partition)
-          result.error_code = kUnknownTopic;
+          result.error_code = wire::code(KafkaError::unknown_topic_or_partition);
         else if (asked.timestamp == -1)
           result.offset = partition->end;
         else if (asked.timestamp == -2)
@@ -323,7 +321,7 @@ class TestBroker {
       auto& item = response.topics.emplace_back();
       item.name = topic.name;
       if (topics.contains(topic.name)) {
-        item.error_code = kTopicExists;
+        item.error_code = wire::code(KafkaError::topic_already_exists);
         item.error_message = "Topic '" + topic.name + "' already exists.";
         continue;
       }
@@ -340,7 +338,8 @@ class TestBroker {
     for (const std::string& name : request.topic_names) {
       auto& item = response.responses.emplace_back();
       item.name = name;
-      if (topics.erase(name) == 0) item.error_code = kUnknownTopic;
+      if (topics.erase(name) == 0)
+        item.error_code = wire::code(KafkaError::unknown_topic_or_partition);
     }
     return response;
   }
@@ -352,7 +351,7 @@ class TestBroker {
       item.name = topic.name;
       std::vector<Partition>& partitions = topics[topic.name].partitions;
       if (narrow<std::size_t>(topic.count) <= partitions.size())
-        item.error_code = 37;  // INVALID_PARTITIONS
+        item.error_code = wire::code(KafkaError::invalid_partitions);
       else
         partitions.resize(narrow<std::size_t>(topic.count));
     }

@@ -3,6 +3,7 @@
 #include "client/admin_client.h"
 #include "client/broker_for_test.h"
 #include "client/consumer.h"
+#include "client/kafka_error.h"
 #include "client/producer.h"
 #include "rt/sim/fabric.h"
 
@@ -173,7 +174,6 @@ TEST_F(ClientTest, lingering_sends_without_a_flush) {
 }
 
 TEST_F(ClientTest, keeps_order_and_avoids_duplicates_through_refusals_and_lost_answers) {
-  constexpr std::int16_t kNotLeader = 6, kStorage = 56, kTimedOut = 7;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     rt::SeededRandom random(seed);
@@ -191,7 +191,9 @@ TEST_F(ClientTest, keeps_order_and_avoids_duplicates_through_refusals_and_lost_a
       EXPECT_TRUE(send(value));
       if (random.below(10) == 0)
         broker_.refuse_produce.push_back(
-            std::array{kNotLeader, kStorage, kTimedOut}[random.below(3)]);
+            std::array{wire::code(KafkaError::not_leader_or_follower),
+                       wire::code(KafkaError::kafka_storage_error),
+                       wire::code(KafkaError::request_timed_out)}[random.below(3)]);
       if (random.below(15) == 0) broker_.swallow_produce = 1;
       if (random.below(4) == 0) world_.run_for(Duration(1ms) * random.below(5));
     }
@@ -206,8 +208,7 @@ TEST_F(ClientTest, keeps_order_and_avoids_duplicates_through_refusals_and_lost_a
 TEST_F(ClientTest, a_fatal_refusal_ends_the_partition_and_is_reported) {
   broker_.add_topic("t", 2);
   producer();
-  constexpr std::int16_t kTooLarge = 10;
-  broker_.refuse_produce = {kTooLarge};
+  broker_.refuse_produce = {wire::code(KafkaError::message_too_large)};
   EXPECT_TRUE(send("a"));
   Result<void> flushed = run(producer_->flush());
   ASSERT_FALSE(flushed);

@@ -9,6 +9,7 @@
 
 #include "client/calls.h"
 #include "client/consumer.h"
+#include "client/kafka_error.h"
 
 namespace weir::client {
 
@@ -22,18 +23,11 @@ struct TestGroup {
 
 class TestGroups {
  public:
-  static constexpr std::int16_t kIllegalGeneration = 22;
-  static constexpr std::int16_t kUnknownMember = 25;
-  static constexpr std::int16_t kRebalance = 27;
-  static constexpr std::int16_t kNonEmpty = 68;
-  static constexpr std::int16_t kNotFound = 69;
-  static constexpr std::int16_t kMemberIdRequired = 79;
-
   std::map<std::string, TestGroup> all;
   /// This many of the next calls are told that the coordinator is another broker.
   int not_coordinator = 0;
   /// The error code that those calls get.
-  std::int16_t not_coordinator_code = 16;
+  std::int16_t not_coordinator_code = wire::code(KafkaError::not_coordinator);
   int commits = 0;
   int lookups = 0;
 
@@ -47,7 +41,7 @@ class TestGroups {
     response.protocol_name = request.protocols.at(0).name;
     if (moved(response.error_code)) return response;
     if (request.member_id.empty()) {
-      response.error_code = kMemberIdRequired;
+      response.error_code = wire::code(KafkaError::member_id_required);
       response.member_id = "m-" + std::to_string(++members_made_);
       return response;
     }
@@ -77,7 +71,7 @@ class TestGroups {
     if (group.synced)
       response.assignment = group.assignments[request.member_id];
     else
-      response.error_code = kRebalance;
+      response.error_code = wire::code(KafkaError::rebalance_in_progress);
     return response;
   }
 
@@ -90,7 +84,8 @@ class TestGroups {
 
   wire::LeaveGroupResponse leave(const wire::LeaveGroupRequest& request) {
     TestGroup& group = all[request.group_id];
-    if (group.subscriptions.erase(request.member_id) == 0) return {.error_code = kUnknownMember};
+    if (group.subscriptions.erase(request.member_id) == 0)
+      return {.error_code = wire::code(KafkaError::unknown_member_id)};
     rebalance(group);
     return {};
   }
@@ -165,7 +160,8 @@ class TestGroups {
       const wire::ConsumerGroupDescribeRequest& request) {
     wire::ConsumerGroupDescribeResponse response;
     for (const std::string& name : request.group_ids)
-      response.groups.push_back({.error_code = kNotFound, .group_id = name});
+      response.groups.push_back(
+          {.error_code = wire::code(KafkaError::group_id_not_found), .group_id = name});
     return response;
   }
 
@@ -175,9 +171,10 @@ class TestGroups {
       auto& out = response.results.emplace_back();
       out.group_id = name;
       auto found = all.find(name);
-      out.error_code = found == all.end()                     ? kNotFound
-                       : !found->second.subscriptions.empty() ? kNonEmpty
-                                                              : std::int16_t{0};
+      out.error_code = found == all.end() ? wire::code(KafkaError::group_id_not_found)
+                       : !found->second.subscriptions.empty()
+                           ? wire::code(KafkaError::non_empty_group)
+                           : std::int16_t{0};
       if (out.error_code == 0) all.erase(found);
     }
     return response;
@@ -214,9 +211,10 @@ class TestGroups {
   }
   static std::int16_t check(const TestGroup& group, const std::string& member,
                             std::int32_t generation) {
-    if (!group.subscriptions.contains(member)) return kUnknownMember;
-    if (generation > group.generation) return kIllegalGeneration;
-    return generation == group.generation ? std::int16_t{0} : kRebalance;
+    if (!group.subscriptions.contains(member)) return wire::code(KafkaError::unknown_member_id);
+    if (generation > group.generation) return wire::code(KafkaError::illegal_generation);
+    return generation == group.generation ? std::int16_t{0}
+                                          : wire::code(KafkaError::rebalance_in_progress);
   }
   bool moved(std::int16_t& code) {
     if (not_coordinator == 0) return false;

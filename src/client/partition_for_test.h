@@ -8,15 +8,13 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "client/kafka_error.h"
 #include "record/batch_edit.h"
 #include "record/batch_view.h"
 
 namespace weir::client {
 
 struct TestPartition {
-  static constexpr std::int16_t kOutOfOrder = 45;
-  static constexpr std::int16_t kDuplicate = 46;
-
   std::vector<SharedBytes> batches;
   std::int64_t end = 0;
   /// Producer id -> next sequence.
@@ -28,13 +26,14 @@ struct TestPartition {
     SharedBytes copy = SharedBytes::copy_of(bytes.view());
     auto batch = record::BatchView::front_of(copy.view());
     EXPECT_TRUE(batch);
-    if (!batch) return -1;
+    if (!batch) return wire::code(KafkaError::unknown_server_error);
     EXPECT_TRUE(batch->checksum_ok());
     EXPECT_EQ(batch->size(), copy.size()) << "exactly one batch";
     if (batch->has_producer()) {
       std::int32_t& next = next_sequence[batch->producer_id().value];
-      if (batch->base_sequence() < next) return kDuplicate;
-      if (batch->base_sequence() > next) return kOutOfOrder;
+      if (batch->base_sequence() < next) return wire::code(KafkaError::duplicate_sequence_number);
+      if (batch->base_sequence() > next)
+        return wire::code(KafkaError::out_of_order_sequence_number);
       next += batch->record_count();
     }
     base_offset = end;

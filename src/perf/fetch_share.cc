@@ -11,9 +11,6 @@ namespace {
 
 // From version 13 on topics are named by id.
 constexpr std::int16_t kNamesVersionMax = 12;
-// Kafka's codes for a session that the broker has dropped, as it may at any time.
-constexpr std::int16_t kFetchSessionIdNotFound = 70;
-constexpr std::int16_t kInvalidFetchSessionEpoch = 71;
 
 }  // namespace
 
@@ -60,8 +57,9 @@ wire::FetchRequest FetchShare::request() {
 
 /// What the answer says of the session. False if there is none any more: everything is asked anew.
 bool FetchShare::follow_session(const wire::FetchResponse& answer) {
-  const bool lost = answer.error_code == kFetchSessionIdNotFound ||
-                    answer.error_code == kInvalidFetchSessionEpoch;
+  // A broker may drop a session at any time.
+  const bool lost = client::is(answer.error_code, wire::KafkaError::fetch_session_id_not_found) ||
+                    client::is(answer.error_code, wire::KafkaError::invalid_fetch_session_epoch);
   session_ = lost ? 0 : answer.session_id;
   session_epoch_ = session_ == 0 ? 0 : session_epoch_ == INT32_MAX ? 1 : session_epoch_ + 1;
   if (session_ == 0)
