@@ -33,8 +33,6 @@ class SimFabric {
 
   SimWorld& world() { return world_; }
 
-  /// Sets the options for links that have no options of their own.
-  void set_default_link(const LinkOptions& options) { default_link_ = options; }
   void set_link(const std::string& from, const std::string& to, const LinkOptions& options) {
     links_[{from, to}] = options;
   }

@@ -38,7 +38,6 @@ class SimInode {
   /// Takes the lock as flock does. Holders are told apart by address.
   bool try_lock(const void* holder, bool exclusive);
   void unlock(const void* holder);
-  void unlock_all() { locks_.clear(); }
 
  private:
   struct Lock {
