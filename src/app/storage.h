@@ -73,7 +73,7 @@ class Storage {
   commitlog::CommitLog& log() { return *log_; }
   /// The same log; its requests do not hold up those of others.
   commitlog::CommitLog& maintenance_log() { return maintenance_log_ ? *maintenance_log_ : *log_; }
-  /// Null where the store can prove no death.
+  /// Returns the lock files that prove a broker's death, or null if the log is not in a directory.
   engine::LockFileWitness* witness() { return witness_.get(); }
   std::size_t remote_stores() const { return (remote_store_ ? 1u : 0u) + (remote_log_ ? 1u : 0u); }
   /// Returns the disks of the directories that are written to.

@@ -81,7 +81,8 @@ inline constexpr std::size_t kBrokerTextBytesMax = 255;
 /// A larger step of the cluster's clock is ignored until it has been claimed for so long.
 inline constexpr std::int64_t kClockStepMaxMs = 3'600'000;
 inline constexpr std::int64_t kClockSettleMs = 600'000;
-/// From level 2: a new incarnation confirms a claim that ended at most so long before.
+/// From feature level 2, a restarted broker confirms a pending step of the clock if its own reading
+/// is at most this much later than the last one that claimed the step.
 inline constexpr std::int64_t kClockDowntimeMaxMs = 180 * kClockStepMaxMs;
 inline constexpr std::size_t kClockMarksMax = 1'024;
 /// One snapshot may receive this many votes; more are refused.

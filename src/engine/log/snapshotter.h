@@ -8,7 +8,7 @@
 // one that comes and goes). When a broker was lost, one is due at once: it may have met a damaged
 // log entry, and can only start behind it, from a snapshot of somebody who folded that entry
 // before. Truncation may ask for one sooner, and removes the old ones
-// (maintenance/truncation_job.h).
+// (engine/upkeep/truncation_job.h).
 //
 // Tested in engine/cluster_faults_test.cc and engine/maintenance/ownership_test.cc.
 #pragma once

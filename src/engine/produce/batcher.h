@@ -1,10 +1,8 @@
 // Batcher: gathers batches of all partitions into flushes.
 //
-// A flush closes when its window ends: at once when nothing is under way, else when the flush
-// before it is done or the longest window is over. Where requests cost money, windows last between
-// the shortest and the longest, as the request budget says (request_pacer.h), whatever is under
-// way. Small flushes travel inside the log entry; larger ones become segments. flush_queue.h takes
-// them from there.
+// A flush closes when its window ends (docs/design.md, "Produce"); engine/log/request_pacer.h sets
+// the window where requests cost money. Small flushes travel inside the log entry; larger ones
+// become segments. flush_queue.h takes them from there.
 //
 // Tested in engine/cluster_engine_test.cc and engine/request_cost_test.cc.
 #pragma once
