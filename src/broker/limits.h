@@ -59,6 +59,8 @@ inline constexpr Duration kAcceptPause = 100ms;
 inline constexpr std::size_t kClientTextBytesMax = 255;
 inline constexpr std::size_t kZoneBytesMax = 255;
 
+/// The state takes no group id, member id or instance id that is longer than this.
+inline constexpr std::size_t kGroupIdBytesMax = 4'096;
 /// This limits the name of a group or metrics subscription that has configs.
 inline constexpr std::size_t kResourceNameBytesMax = 255;
 /// One Metadata request may create this many topics automatically.

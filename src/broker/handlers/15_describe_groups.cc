@@ -6,9 +6,9 @@
 //   v5  flexible encoding
 //   v6  GROUP_ID_NOT_FOUND for a "Dead" group; error messages
 //
-// Everything is said after a barrier. Metadata and assignments are shown of stable groups only. A
-// group named twice is described once. Without memory for it, the answer is
-// COORDINATOR_LOAD_IN_PROGRESS.
+// Groups that pass `check_group` are described after a barrier. Metadata and assignments are shown
+// of stable groups only. A group named twice is described once. Without memory for it, the answer
+// is COORDINATOR_LOAD_IN_PROGRESS.
 #include "api/group_directory.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
@@ -47,31 +47,41 @@ std::size_t answer_bytes(const api::DescribedGroup& found) {
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
                           AnswerRoom& room) {
   merge_repeated(request.groups, [](const std::string& group) { return group; });
-  std::vector<api::DescribedGroup> found =
-      co_await broker.engine().group_directory().describe_groups(
-          request.groups, deadline_of(context.api_key, context.arrived));
   const Access access(broker, context);
+  std::vector<std::string> allowed;
+  std::vector<KafkaError> errors;
+  for (const std::string& group : request.groups) {
+    errors.push_back(check_group(access, Operation::describe, group));
+    if (errors.back() == KafkaError::none) allowed.push_back(group);
+  }
+  std::vector<api::DescribedGroup> described;
+  if (!allowed.empty())
+    described = co_await broker.engine().group_directory().describe_groups(
+        std::move(allowed), deadline_of(context.api_key, context.arrived));
   Response response;
-  for (std::size_t i = 0; i < found.size(); ++i) {
+  std::size_t next = 0;
+  for (std::size_t i = 0; i < errors.size(); ++i) {
     Response::DescribedGroup& out = response.groups.emplace_back();
     out.group_id = request.groups[i];
     if (request.include_authorized_operations)
       out.authorized_operations = access.operations_on(Resource::group(out.group_id));
-    const KafkaError refused = check_group(access, Operation::describe, out.group_id);
-    if (refused != KafkaError::none) {
-      out.error_code = context.code_of(refused);
-    } else if (found[i].refusal == api::Refusal::group_not_found) {
+    if (errors[i] != KafkaError::none) {
+      out.error_code = context.code_of(errors[i]);
+      continue;
+    }
+    api::DescribedGroup& found = described[next++];
+    if (found.refusal == api::Refusal::group_not_found) {
       out.group_state = "Dead";
       if (context.version < 6) continue;
       out.error_code = context.code_of(KafkaError::group_id_not_found);
       out.error_message = "there is no classic group \"" + out.group_id + "\"";
-    } else if (!found[i].ok()) {
-      out.error_code = context.code_of(error_of(context, found[i]));
-    } else if (!co_await room.take(answer_bytes(found[i]))) {
+    } else if (!found.ok()) {
+      out.error_code = context.code_of(error_of(context, found));
+    } else if (!co_await room.take(answer_bytes(found))) {
       out.error_code = context.code_of(KafkaError::coordinator_load_in_progress);
       if (context.version >= 6) out.error_message = room.refusal("groups");
     } else {
-      fill(found[i], out);
+      fill(found, out);
     }
   }
   co_return response;

@@ -16,13 +16,6 @@ std::string uuid_text(const Uuid& id) {
 
 }  // namespace
 
-KafkaError check_group(const Access& access, Operation operation, std::string_view group) {
-  const KafkaError denied = access.check(operation, Resource::group(group));
-  if (denied != KafkaError::none) return denied;
-  const bool good = !group.empty() && group.size() <= kGroupIdBytesMax;
-  return good ? KafkaError::none : KafkaError::invalid_group_id;
-}
-
 KafkaError error_of(const RequestContext& context, const api::Outcome& outcome) {
   const ApiClass api = api_class(context.api_key);
   return outcome.failure ? to_kafka(api, outcome.failure->code) : to_kafka(api, outcome.refusal);

@@ -4,22 +4,18 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "api/groups.h"
+#include "broker/access/check_group.h"
 #include "broker/access/resolve.h"
 #include "broker/broker.h"
 #include "broker/error_map.h"
+#include "broker/limits.h"
 #include "broker/request_context.h"
 
 namespace weir::broker::handlers {
 
-/// The longest group id, member id or instance id that the state takes.
-inline constexpr std::size_t kGroupIdBytesMax = 4'096;
-
-/// Refuses a group on which `operation` is forbidden, then an id that is empty or too long.
-KafkaError check_group(const Access& access, Operation operation, std::string_view group);
 KafkaError error_of(const RequestContext& context, const api::Outcome& outcome);
 /// Logs why a request was too large, for APIs whose answers have no place for a message.
 void log_if_too_large(const Broker& broker, const RequestContext& context,

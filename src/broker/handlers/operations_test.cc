@@ -302,6 +302,16 @@ TEST_F(Operations, a_group_is_listed_by_a_right_on_it_or_on_the_cluster) {
   EXPECT_EQ(listed_without({"describe cluster", "describe group g"}), 0u);
 }
 
+TEST_F(Operations, a_forbidden_group_does_not_shift_the_descriptions_of_others) {
+  ASSERT_EQ(commit(commit_request(1)), 0);
+  rights.denied = {"describe group secret"};
+  const DescribeGroupsRequest request{.groups = {"secret", "g", "unknown"}};
+  const auto groups = client_->call<DescribeGroupsResponse>(request, 5).groups;
+  EXPECT_EQ(groups.at(0).error_code, code(K::group_authorization_failed));
+  EXPECT_EQ(groups.at(1).group_state, "Empty");
+  EXPECT_EQ(groups.at(2).group_state, "Dead");
+}
+
 TEST_F(Operations, a_topic_is_created_although_its_configs_may_not_be_shown) {
   rights.denied = {"describe_configs topic n"};
   const CreateTopicsRequest request{
