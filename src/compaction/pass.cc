@@ -120,8 +120,9 @@ Result<Pass::Filtered> Pass::filter(const record::BatchView& batch) {
     if (!(*record)->value) tombstones = true;
   }
   stats_.records_kept += static_cast<std::uint64_t>(kept.count);
-  bool needs_horizon =
-      !batch.has_delete_horizon() && (verdict.idle_marker || (tombstones && !batch.control()));
+  // Older values of keys past the end are still there, and a reader may meet them at any time.
+  bool needs_horizon = !batch.has_delete_horizon() && batch.last_offset() < end() &&
+                       (verdict.idle_marker || (tombstones && !batch.control()));
   auto filtered = conclude(batch, kept, needs_horizon ? std::optional(horizon) : std::nullopt);
   if (!filtered) return at_batch(filtered.error(), batch);
   if (filtered->kind == Filtered::Kind::original) stats_.bytes_kept += batch.size();

@@ -254,6 +254,20 @@ TEST_F(PassTest, a_full_map_ends_the_run_and_the_next_one_goes_on_there) {
   for (const test::Item& item : items) EXPECT_GE(item.offset, 40);
 }
 
+TEST_F(PassTest, the_time_of_a_tombstone_does_not_begin_before_its_key_was_mapped) {
+  KeyMap two_keys(20 * 3);
+  log_.add({{"a", "1"}});
+  log_.add({{"b", "1"}, {"c", "1"}, {"a", std::nullopt}});
+  const Offset end = log_.compact(two_keys, log_.all(10'000));
+  ASSERT_EQ(log_.text(), "a=1@0 b=1@1 c=1@2 a=-@3");
+  PassOptions options = log_.all(20'000);
+  options.dirty_begin = end;
+  log_.compact(two_keys, options);
+  EXPECT_EQ(log_.text(), "b=1@1 c=1@2 a=-@3") << "who has just read a=1 must learn that it is gone";
+  log_.compact(map_, log_.all(20'500));
+  EXPECT_EQ(log_.text(), "b=1@1 c=1@2");
+}
+
 TEST_F(PassTest, a_batch_that_was_written_so_that_it_does_not_parse_stays) {
   log_.add({{"a", "1"}, {"b", "1"}});
   log_.add({{"a", "2"}});
