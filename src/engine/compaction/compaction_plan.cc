@@ -16,6 +16,15 @@ bool is_fresh(const state::State& state, const state::SpanInfo& span, std::int64
   return !committed || std::max(state.clock_ms(), wall.value) - *committed < lag_ms;
 }
 
+/// A min lag protects records, so it counts from the latest time at which they can have come.
+std::int64_t date_for_lag(const state::State& state, const state::SpanInfo& span,
+                          const compaction::Settings& settings) {
+  const std::optional<std::int64_t> written = written_ms(state, span);
+  if (!written) return state.clock_ms();
+  const bool may_be_early = settings.min_lag_ms > 0 && is_dated_by_commit(span, written);
+  return may_be_early ? std::min(*written, state.clock_ms()) + kMarkLagMs : *written;
+}
+
 Offset end_of(const state::SpanInfo& span) { return Offset(span.base.value + span.records); }
 
 }  // namespace
@@ -31,8 +40,7 @@ std::optional<CompactionPlan> plan_compaction(const state::State& state,
   std::int64_t fresh_ms = std::min(options.unmerged_lag_ms, settings.max_lag_ms / 2);
   state.visit_spans(at, info->start, [&](const state::SpanInfo& span) {
     if (is_fresh(state, span, fresh_ms, options.wall)) return false;
-    std::int64_t written = written_ms(state, span).value_or(-1);
-    return due.add({span.base, end_of(span), span.bytes, written});
+    return due.add({span.base, end_of(span), span.bytes, date_for_lag(state, span, settings)});
   });
   if (due.reason() == compaction::Due::Reason::not_due) return std::nullopt;
 

@@ -91,6 +91,36 @@ TEST(CompactionPlan, leaves_young_spans_to_the_next_merge_but_not_beyond_half_of
   EXPECT_EQ(end_with(200'000), Offset(5));
 }
 
+/// A record without a timestamp in a topic whose min lag is ten minutes.
+class MinLagTest : public ::testing::Test {
+ protected:
+  MinLagTest() {
+    set_clock(cluster_);
+    state::NewSpan span = plain_span(at_.topic, 0, 1);
+    span.max_timestamp_ms = -1;
+    cluster_.append({span});
+  }
+  bool is_due() {
+    return plan_compaction(cluster_.state(), at_, {.min_lag_ms = 600'000, .dirty_bytes_min = 1},
+                           {WallMillis(cluster_.state().clock_ms())})
+        .has_value();
+  }
+
+  Cluster cluster_;
+  api::PartitionRef at_{cluster_.add_topic("t", 1), PartitionIndex(0)};
+};
+
+TEST_F(MinLagTest, a_record_that_has_no_date_yet_is_young) { EXPECT_FALSE(is_due()); }
+
+TEST_F(MinLagTest, an_old_reading_of_the_clock_does_not_age_a_record) {
+  // As when the median is that of a broker which has been quiet for half an hour.
+  set_clock(cluster_);
+  set_clock_to(cluster_, kNow + 1'800'000);
+  EXPECT_FALSE(is_due());
+  set_clock_to(cluster_, kNow + 4'200'000);
+  EXPECT_TRUE(is_due());
+}
+
 TEST(CompactionPlan, is_empty_for_what_is_empty_or_unknown) {
   Cluster cluster;
   api::PartitionRef at{cluster.add_topic("t", 1), PartitionIndex(0)};

@@ -5,13 +5,6 @@
 namespace weir::engine {
 
 namespace {
-/// Twice the time that a quiet broker lets pass between two readings of its clock.
-constexpr std::int64_t kMarkLagMs = 3'600'000;
-
-bool is_dated_by_commit(const state::SpanInfo& span, std::optional<std::int64_t> written) {
-  return span.max_timestamp_ms < 0 || written < span.max_timestamp_ms;
-}
-
 bool is_old(std::optional<std::int64_t> written, const api::TopicSettings& rules,
             std::int64_t now) {
   return rules.retention_ms >= 0 && written && now > *written &&

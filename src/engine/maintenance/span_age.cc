@@ -32,6 +32,10 @@ std::optional<std::int64_t> written_ms(const state::State& state, const state::S
   return date;
 }
 
+bool is_dated_by_commit(const state::SpanInfo& span, std::optional<std::int64_t> written) {
+  return span.max_timestamp_ms < 0 || written < span.max_timestamp_ms;
+}
+
 std::int64_t date_to_carry(const state::State& state, const api::PartitionRef& at, Offset base,
                            Offset end) {
   bool needed = false;
