@@ -33,8 +33,19 @@ ScrubJob::ScrubJob(JobContext& context)
                .pace = [this](std::uint64_t bytes) { return pace(bytes); },
                .bytes = &bytes_}) {}
 
+/// A large segment is worth many seconds, which a broker that stops must not wait for.
+rt::Task<void> ScrubJob::keep_own_rate(std::uint64_t bytes) {
+  const std::uint64_t per_second =
+      std::max<std::uint64_t>(context_.rules().scrub_bytes_per_second, 1);
+  do {
+    const std::uint64_t part = std::min(bytes, per_second);
+    co_await pacer_.take(part);
+    bytes -= part;
+  } while (bytes > 0 && !context_.stopping);
+}
+
 rt::Task<void> ScrubJob::pace(std::uint64_t bytes) {
-  co_await pacer_.take(bytes);
+  co_await keep_own_rate(bytes);
   co_await context_.pacer.take(bytes);
 }
 
@@ -149,7 +160,7 @@ rt::Task<Result<void>> ScrubJob::scrub_inline(Item item) {
     co_return Result<void>{};
   }
   // Its bytes count, though how many they are is known only now.
-  co_await pacer_.take(view->whole.size());
+  co_await keep_own_rate(view->whole.size());
   if (inline_data(*view, object)) co_return Result<void>{};
   for (audit::Finding& finding : diagnose_inline(object, *view)) report(finding);
   co_return Result<void>{};

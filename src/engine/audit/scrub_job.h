@@ -38,6 +38,7 @@ class ScrubJob final : public Job {
   rt::Task<Result<void>> scrub_segment(Item item);
   rt::Task<Result<void>> scrub_inline(Item item);
   rt::Task<Result<bool>> report_if_missing(const Item& item);
+  rt::Task<void> keep_own_rate(std::uint64_t bytes);
   rt::Task<void> pace(std::uint64_t bytes);
   bool is_needed(const Item& item) const;
   audit::Findings diagnose_inline(const state::ObjectRef& object,

@@ -9,12 +9,12 @@ namespace {
 
 class ScrubJobTest : public testing::ClusterFixture {
  protected:
-  testing::EngineNode& begin() {
+  testing::EngineNode& begin(std::uint64_t bytes_per_second = 10'000) {
     Options options = testing::quick_options("a");
     options.inline_bytes = 0;
     options.maintenance.scrub_pause = 500ms;
     options.maintenance.scrub_interval = 20s;
-    options.maintenance.scrub_bytes_per_second = 10'000;
+    options.maintenance.scrub_bytes_per_second = bytes_per_second;
     testing::EngineNode& a = start("a", options);
     TopicId topic = create_topic("a", a, "orders", 1);
     for (int i = 0; i < 10; ++i)
@@ -42,6 +42,14 @@ TEST_F(ScrubJobTest, reads_every_segment_at_its_rate_again_and_again) {
   world_.run_for(20s);
   EXPECT_EQ(counter(a, "weir_scrub_cycles_total"), 2u);
   EXPECT_EQ(counter(a, "weir_scrub_findings_total"), 0u);
+}
+
+TEST_F(ScrubJobTest, a_broker_that_stops_does_not_wait_for_the_next_read) {
+  testing::EngineNode& a = begin(100);
+  world_.run_for(3s);
+  const MonoTime begun = node("a").loop().now();
+  run(node("a"), a->stop(soon("a")));
+  EXPECT_LE((node("a").loop().now() - begun) / 1ms, 2'000);
 }
 
 TEST_F(ScrubJobTest, reports_damage_and_a_missing_object) {
