@@ -136,7 +136,7 @@ rt::Task<Result<void>> CompactionJob::compact_small() {
   std::vector<state::SpanInfo> spans;
   for (const CompactionPlan& plan : plans)
     spans.insert(spans.end(), plan.spans.begin(), plan.spans.end());
-  SpanSource source(context_);
+  SpanSource source(context_, failing_objects_);
   WEIR_CO_TRY(co_await source.load(spans));
   read_bytes_.add(source.bytes_read());
   for (const CompactionPlan& plan : plans) WEIR_CO_TRY(co_await compact_one(plan, &source));
@@ -162,7 +162,7 @@ rt::Task<Result<void>> CompactionJob::compact_large(
 rt::Task<Result<void>> CompactionJob::compact_one(const CompactionPlan& plan,
                                                   const SpanSource* loaded) {
   if (!context_.may_go_on()) co_return Result<void>{};
-  PartitionCompactor compactor(context_, plan, *map_, loaded);
+  PartitionCompactor compactor(context_, plan, *map_, loaded, failing_objects_);
   Result<void> done = co_await compactor.index();
   if (done) done = co_await compact_runs(compactor);
   read_bytes_.add(compactor.bytes_read());

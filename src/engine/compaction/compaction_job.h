@@ -55,6 +55,7 @@ class CompactionJob final : public Job {
 
   /// When a partition that failed may be tried again.
   std::map<api::PartitionRef, MonoTime> postponed_;
+  FailingObjects failing_objects_;
   Counter& partitions_;
   Counter& records_read_;
   Counter& records_kept_;

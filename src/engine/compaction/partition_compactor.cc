@@ -54,12 +54,14 @@ std::uint64_t read_bytes_max(const JobContext& context) {
 }
 
 PartitionCompactor::PartitionCompactor(JobContext& context, const CompactionPlan& plan,
-                                       compaction::KeyMap& map, const SpanSource* loaded)
+                                       compaction::KeyMap& map, const SpanSource* loaded,
+                                       FailingObjects& failing)
     : context_(context),
       plan_(plan),
       // Transactions that were aborted are not yet part of the state.
       pass_(plan.pass, map, {}, plan.producers),
-      loaded_(loaded) {}
+      loaded_(loaded),
+      failing_(failing) {}
 
 rt::Task<Result<SharedBytes>> PartitionCompactor::bytes_of(std::size_t index) {
   const SpanSource* source = loaded_;
@@ -73,7 +75,7 @@ rt::Task<Result<SharedBytes>> PartitionCompactor::bytes_of(std::size_t index) {
         bytes += memory;
         spans.push_back(plan_.spans[i]);
       }
-      window_ = std::make_unique<SpanSource>(context_);
+      window_ = std::make_unique<SpanSource>(context_, failing_);
       window_begin_ = index;
       window_end_ = index + spans.size();
       WEIR_CO_TRY(co_await window_->load(spans));

@@ -29,10 +29,10 @@ std::uint64_t read_bytes_max(const JobContext& context);
 
 class PartitionCompactor {
  public:
-  /// `map` and `plan` outlive the compactor. `loaded` holds the bytes of all spans of the plan; if
-  /// it is null, they are read as they are needed.
+  /// All arguments outlive the compactor. `loaded` holds the bytes of all spans of the plan; if it
+  /// is null, they are read as they are needed.
   PartitionCompactor(JobContext& context, const CompactionPlan& plan, compaction::KeyMap& map,
-                     const SpanSource* loaded);
+                     const SpanSource* loaded, FailingObjects& failing);
 
   /// Maps the keys of the dirty spans; call it before `next`. Errors: not_found (a span is gone or
   /// damaged), corrupt (records do not parse), or what the store said.
@@ -77,6 +77,7 @@ class PartitionCompactor {
   const CompactionPlan& plan_;
   compaction::Pass pass_;
   const SpanSource* loaded_;
+  FailingObjects& failing_;
   /// Without `loaded_`, this holds the spans [window_begin_, window_end_).
   std::unique_ptr<SpanSource> window_;
   std::size_t window_begin_ = 0;

@@ -1,4 +1,4 @@
-// Merges where objects of flushes are lost, damaged, or refused by the store.
+// Merges and compactions where objects of flushes are lost, damaged, or refused by the store.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -20,15 +20,18 @@ class RefusingStore final : public objstore::Decorator<RefusingStore> {
   explicit RefusingStore(objstore::ObjectStore& inner) : Decorator(inner) {}
   template <class T>
   rt::Task<Result<T>> around(objstore::Request request) {
+    if (refuses_all_reads && !objstore::is_write(request.verb)) co_return std::unexpected(refusal);
     auto found = refused.find(request.name);
     if (found != refused.end() && !objstore::is_write(request.verb)) {
       // The scrubber gets whole objects.
       if (request.verb == objstore::Verb::get_range) ++found->second;
-      co_return fail(ErrorCode::configuration, "the object is archived");
+      co_return std::unexpected(refusal);
     }
     co_return co_await objstore::send<T>(inner(), std::move(request));
   }
   std::map<std::string, int> refused;
+  bool refuses_all_reads = false;
+  Error refusal{ErrorCode::configuration, "the object is archived"};
 };
 
 class MergeDamageTest : public testing::ClusterFixture {
@@ -55,6 +58,26 @@ class MergeDamageTest : public testing::ClusterFixture {
       for (auto& outcome : get(node("a"), (*a_)->produce(std::move(items), soon("a"))))
         ASSERT_TRUE(outcome.ok());
     }
+  }
+  /// Makes a compacted topic with one record. Returns its only partition.
+  api::PartitionRef compacted_topic(const std::string& name) {
+    std::vector<api::NewTopic> topics{
+        {name, 1, 1, {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "1"}}}};
+    const api::PartitionRef at{
+        get(node("a"), (*a_)->create_topics(std::move(topics), soon("a"))).front().id,
+        PartitionIndex(0)};
+    EXPECT_TRUE(produce("a", *a_, batch_of(at, {"x"})).ok());
+    return at;
+  }
+  /// Has topic "t" compacted, and another one behind it. Returns whether that one gets its turn.
+  bool compaction_gets_past_the_topic() {
+    api::AlterConfig change;
+    change.name = "t";
+    change.changes = {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "1"}};
+    EXPECT_TRUE(get(node("a"), (*a_)->alter_configs({change}, soon("a"))).front().ok());
+    const api::PartitionRef other = compacted_topic("u");
+    world_.run_for(5min);
+    return (*a_)->catalog().partition(other)->compacted_to == Offset(1);
   }
   /// "f" for a span of a flush, "M" for a merged one.
   std::string spans(int partition = 0) {
@@ -123,7 +146,7 @@ TEST_F(MergeDamageTest, a_pass_of_refused_objects_alone_is_no_reason_to_stop) {
 
 TEST_F(MergeDamageTest, a_store_that_refuses_everything_is_reported_and_damages_nothing) {
   fill(20);
-  for (int i = 0; i < 20; ++i) refusing_.refused[segment_of(i)];
+  refusing_.refuses_all_reads = true;
   world_.run_for(5s);
   EXPECT_EQ(spans(), std::string(20, 'f'));
   MergeJob merge((*a_)->maintenance().context());
@@ -132,7 +155,45 @@ TEST_F(MergeDamageTest, a_store_that_refuses_everything_is_reported_and_damages_
   auto failed = get(node("a"), merge.run_once());
   ASSERT_FALSE(failed.has_value());
   EXPECT_NE(failed.error().message.find("archived"), std::string::npos);
-  refusing_.refused.clear();
+  refusing_.refuses_all_reads = false;
+  world_.run_for(5s);
+  EXPECT_EQ(spans(), "M");
+}
+
+TEST_F(MergeDamageTest, many_refused_objects_in_a_row_do_not_end_merging) {
+  fill(25);
+  for (int i = 0; i < 20; ++i) refusing_.refused[segment_of(i)];
+  world_.run_for(5s);
+  EXPECT_EQ(spans(), std::string(20, 'f') + "M");
+}
+
+TEST_F(MergeDamageTest, many_refused_objects_in_a_row_do_not_end_compaction) {
+  fill(20);
+  for (int i = 0; i < 20; ++i) refusing_.refused[segment_of(i)];
+  EXPECT_TRUE(compaction_gets_past_the_topic());
+}
+
+TEST_F(MergeDamageTest, objects_whose_reads_always_fail_do_not_end_merging) {
+  refusing_.refusal = {ErrorCode::unavailable, "Input/output error"};
+  fill(25);
+  for (int i = 0; i < 20; ++i) refusing_.refused[segment_of(i)];
+  world_.run_for(3min);
+  EXPECT_EQ(spans(), std::string(20, 'f') + "M");
+}
+
+TEST_F(MergeDamageTest, an_object_whose_reads_always_fail_does_not_end_compaction) {
+  refusing_.refusal = {ErrorCode::unavailable, "Input/output error"};
+  fill(1);
+  refusing_.refused[segment_of(0)];
+  EXPECT_TRUE(compaction_gets_past_the_topic());
+}
+
+TEST_F(MergeDamageTest, after_a_long_outage_everything_is_merged_at_once) {
+  refusing_.refusal = {ErrorCode::unavailable, "no answer"};
+  fill(20);
+  refusing_.refuses_all_reads = true;
+  world_.run_for(3min);
+  refusing_.refuses_all_reads = false;
   world_.run_for(5s);
   EXPECT_EQ(spans(), "M");
 }

@@ -275,7 +275,7 @@ rt::Task<Result<void>> MergeJob::write_pass(Round& round, std::vector<MergeRun> 
   std::vector<state::SpanInfo> spans;
   for (const MergeRun& run : planned) spans.insert(spans.end(), run.spans.begin(), run.spans.end());
   // The source is freed before anything is written; what is needed lives on in the regions.
-  auto source = std::make_unique<SpanSource>(context_);
+  auto source = std::make_unique<SpanSource>(context_, failing_objects_);
   WEIR_CO_TRY(co_await source->load(spans));
   read_bytes_.add(source->bytes_read());
   // Compacted topics go first: compaction reads them every few minutes, best in one range.

@@ -64,6 +64,7 @@ class MergeJob final : public Job {
   /// Objects that could not be read are left out until `unreadable_until_`.
   std::unordered_set<RegionKey, RegionKeyHash> unreadable_;
   MonoTime unreadable_until_{};
+  FailingObjects failing_objects_;
   Counter& merged_spans_;
   Counter& merged_bytes_;
   Counter& read_bytes_;

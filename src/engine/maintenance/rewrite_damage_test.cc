@@ -44,7 +44,8 @@ class RewriteDamageTest : public testing::MaintenanceFixture {
   bool is_taken(const state::SpanInfo& span) {
     JobContext context = a()->maintenance().context();
     context.cache = nullptr;
-    SpanSource source(context);
+    FailingObjects failing;
+    SpanSource source(context, failing);
     requests_ = 0;
     script_.before = [this](objstore::Request& request) {
       requests_ += request.name.starts_with("data/") ? 1 : 0;

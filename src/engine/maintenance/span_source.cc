@@ -8,8 +8,14 @@
 
 namespace weir::engine {
 
-SpanSource::SpanSource(JobContext& context)
+namespace {
+/// An error that might pass is the object's own once it has lasted so long.
+constexpr Duration kFailingPatience = 1min;
+}  // namespace
+
+SpanSource::SpanSource(JobContext& context, FailingObjects& failing)
     : context_(context),
+      failing_(failing),
       loader_({.store = context.store,
                .log = context.log,
                .pace = [&context](std::uint64_t bytes) { return context.pacer.take(bytes); },
@@ -30,8 +36,10 @@ rt::Task<Result<void>> SpanSource::load(const std::vector<state::SpanInfo>& span
   for (const RegionKey& key : order) {
     // Loads have the deadlines of the store.
     while (in_flight_ >= kMergeLoadsInFlight) co_await slot_free_.wait();
-    if (refusals_ >= kMergeRefusalsMax && loaded_.empty()) failure_ = refusal_;
-    if (failure_ || context_.stopping) break;
+    if (refusals_ >= kMergeRefusalsMax && loaded_.empty() && !co_await store_answers())
+      failure_ = refusal_;
+    // Where the store works and objects fail, all are tried, so that their patience ends together.
+    if ((failure_ && !store_has_answered_) || context_.stopping) break;
     ++in_flight_;
     loads.spawn(load_object(std::move(by_object[key])));
   }
@@ -51,23 +59,45 @@ rt::Task<void> SpanSource::load_object(Spans spans) {
     keep_or_report(span, std::move(batches));
   };
   const auto loaded = co_await loader_.load(spans, {context_.loop, context_.workers, receive});
-  if (!loaded) note_failed(with_context(loaded.error(), loader_.name_of(object)).error());
+  const RegionKey key = RegionKey::of(object, 0);
+  if (loaded)
+    failing_.erase(key);
+  else
+    co_await note_failed(key, with_context(loaded.error(), loader_.name_of(object)).error());
   --in_flight_;
   slot_free_.notify_one();
 }
 
-void SpanSource::note_failed(const Error& error) {
+rt::Task<void> SpanSource::note_failed(RegionKey object, Error error) {
   // What is gone was replaced or dropped by others meanwhile.
-  if (error.is(ErrorCode::not_found) || error.is(ErrorCode::precondition)) return;
+  if (error.is(ErrorCode::not_found) || error.is(ErrorCode::precondition)) co_return;
   if (error.is(ErrorCode::corrupt)) {
     context_.logger.error("merge_source_damaged", {{"error", describe(error)}});
   } else if (error.is(ErrorCode::configuration) || error.is(ErrorCode::unsupported)) {
     context_.logger.error("merge_source_refused", {{"error", describe(error)}});
     ++refusals_;
     refusal_ = error;
+  } else if (has_failed_for_long(object) && co_await store_answers()) {
+    context_.logger.error("merge_source_damaged", {{"error", describe(error)}});
   } else {
     failure_ = error;
   }
+}
+
+bool SpanSource::has_failed_for_long(const RegionKey& object) {
+  if (failing_.size() >= kMergeUnreadableMax && !failing_.contains(object)) failing_.clear();
+  const MonoTime now = context_.loop.now();
+  return now - failing_.try_emplace(object, now).first->second >= kFailingPatience;
+}
+
+/// Tells trouble with some objects from trouble with all, by a read that concerns none of them.
+rt::Task<bool> SpanSource::store_answers() {
+  if (store_has_answered_) co_return true;
+  const auto note = co_await context_.store.get(std::string(kDeletionStoppedName));
+  if (!note && !note.error().is(ErrorCode::not_found)) co_return false;
+  if (!co_await context_.follower.barrier(context_.loop.now() + kJobProposeWait)) co_return false;
+  store_has_answered_ = true;
+  co_return true;
 }
 
 void SpanSource::keep_or_report(const state::SpanInfo& span, Result<SharedBytes> batches) {

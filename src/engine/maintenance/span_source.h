@@ -3,6 +3,8 @@
 // What the cache lacks is loaded object by object, a few at a time, at the pace of maintenance. A
 // span whose object is gone, because the state has moved on, is simply absent from the result. One
 // that is damaged, or that the store refuses, is reported and absent, so that it stays where it is.
+// So is one whose reads have failed for a minute although the store and the log answer, as on a bad
+// sector: no object may fail every round of a job.
 #pragma once
 
 #include <optional>
@@ -16,12 +18,16 @@
 
 namespace weir::engine {
 
+/// Since when each object has failed every read with an error that might pass.
+using FailingObjects = std::unordered_map<RegionKey, MonoTime, RegionKeyHash>;
+
 class SpanSource {
  public:
-  explicit SpanSource(JobContext& context);
+  /// `failing` belongs to the job, which keeps it from round to round.
+  SpanSource(JobContext& context, FailingObjects& failing);
 
   /// Loads the spans. Fails if the store or the log has trouble that may pass, or if the store
-  /// seems to refuse every object.
+  /// refuses every read.
   rt::Task<Result<void>> load(const std::vector<state::SpanInfo>& spans);
   /// Returns the final batches of a span, or null if they could not be loaded.
   const SharedBytes* find(const state::SpanInfo& span) const;
@@ -30,11 +36,14 @@ class SpanSource {
  private:
   using Spans = std::vector<state::SpanInfo>;
   rt::Task<void> load_object(Spans spans);
-  void note_failed(const Error& error);
+  rt::Task<void> note_failed(RegionKey object, Error error);
+  bool has_failed_for_long(const RegionKey& object);
+  rt::Task<bool> store_answers();
   bool take_cached(const state::SpanInfo& span);
   void keep_or_report(const state::SpanInfo& span, Result<SharedBytes> batches);
 
   JobContext& context_;
+  FailingObjects& failing_;
   Counter bytes_read_;
   RegionLoader loader_;
   std::unordered_map<RegionKey, SharedBytes, RegionKeyHash> loaded_;
@@ -42,6 +51,7 @@ class SpanSource {
   /// The last error that only a person can mend. It may concern a single object.
   std::optional<Error> refusal_;
   std::size_t refusals_ = 0;
+  bool store_has_answered_ = false;
   std::size_t in_flight_ = 0;
   rt::Event slot_free_;
 };

@@ -68,7 +68,8 @@ class SpanSourceTest : public testing::ClusterFixture {
   std::size_t load(const std::vector<state::SpanInfo>& spans) {
     JobContext context = (*engine_)->maintenance().context();
     context.cache = nullptr;
-    SpanSource source(context);
+    FailingObjects failing;
+    SpanSource source(context, failing);
     counted_.count = 0;
     EXPECT_TRUE(get(node("a"), source.load(spans)).has_value());
     std::size_t found = 0;
