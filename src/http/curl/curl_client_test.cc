@@ -206,11 +206,15 @@ TEST_F(CurlClientTest, a_lost_reply_is_an_unknown_outcome) {
   EXPECT_EQ(server.requests().size(), 1u);
 }
 
-TEST_F(CurlClientTest, a_torn_answer_is_an_unknown_outcome) {
-  ScriptServer& server = serve([](int, const std::string&) {
-    return ScriptServer::Reply{"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc", true};
+TEST_F(CurlClientTest, an_answer_that_is_torn_anywhere_is_no_answer) {
+  const std::string whole = "HTTP/1.1 200 OK\r\nETag: e\r\nContent-Length: 3\r\n\r\nabc";
+  ScriptServer& server = serve([&](int i, const std::string&) {
+    return ScriptServer::Reply{whole.substr(0, static_cast<std::size_t>(i)), true};
   });
-  EXPECT_EQ(code({.url = server.url()}), ErrorCode::unknown_outcome);
+  for (std::size_t bytes = 0; bytes < whole.size(); ++bytes) {
+    ErrorCode said = code({.url = server.url()});
+    EXPECT_TRUE(said == ErrorCode::unknown_outcome || said == ErrorCode::corrupt) << bytes;
+  }
 }
 
 // A server that closes an idle connection just as we send: the body may have been applied.

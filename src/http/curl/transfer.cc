@@ -138,8 +138,10 @@ bool Transfer::add_header_line(std::string_view line) {
     // Nothing of an interim answer is kept.
     headers_.clear();
     header_bytes_ = 0;
+    header_ended_ = false;
     return true;
   }
+  if (trimmed(line).empty()) header_ended_ = true;
   header_bytes_ += line.size();
   if (header_bytes_ > kClientHeaderBytesMax) {
     too_large_ = true;
@@ -209,6 +211,8 @@ Result<ClientResponse> Transfer::result() {
                                           std::to_string(request_.response_bytes_max) +
                                           " bytes allowed");
   if (!code_) return fail(ErrorCode::cancelled, "the HTTP client is being stopped");
+  // libcurl takes an answer that ends among its header fields for a whole one without a body.
+  if (*code_ == CURLE_OK && !header_ended_) code_ = CURLE_PARTIAL_FILE;
   if (*code_ != CURLE_OK) {
     Error error = error_of({.code = *code_,
                             .anything_sent = anything_sent(),

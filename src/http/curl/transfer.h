@@ -68,6 +68,7 @@ class Transfer {
   // The answer, as far as it has arrived.
   HeaderFields headers_;
   std::size_t header_bytes_ = 0;
+  bool header_ended_ = false;
   Buffer body_;
   std::size_t body_bytes_ = 0;
   bool too_large_ = false;
