@@ -59,6 +59,8 @@ void Engine::remove(Transfer& transfer) {
   curl_multi_remove_handle(multi_, transfer.handle());
 }
 
+void Engine::note_slow_lookup() { lookups_slow_until_ = loop_.now() + kSlowLookupRemembered; }
+
 rt::Task<void> Engine::stop() {
   if (std::exchange(stopping_, true)) co_return;
   while (!active_.empty()) {

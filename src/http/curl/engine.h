@@ -39,6 +39,11 @@ class Engine final : private rt::asio::FdWatch::Listener {
   /// Removes a transfer that is given up.
   void remove(Transfer& transfer);
 
+  /// After a lookup of a name has run out of time, connecting may take all of a request's time for
+  /// a while. Otherwise a machine whose first name server is down would never connect.
+  void note_slow_lookup();
+  bool lookups_are_slow() const { return loop_.now() < lookups_slow_until_; }
+
   rt::asio::AsioLoop& loop() { return loop_; }
   bool stopping() const { return stopping_; }
   rt::Task<void> stop();
@@ -60,6 +65,7 @@ class Engine final : private rt::asio::FdWatch::Listener {
   /// When libcurl wants to be called without any socket being ready.
   std::optional<MonoTime> timer_at_;
   rt::Event timer_changed_;
+  MonoTime lookups_slow_until_ = MonoTime::min();
   bool timer_started_ = false;
   bool stopping_ = false;
   rt::Scope scope_;

@@ -20,6 +20,7 @@ inline constexpr long kTransferBytes = 256L << 10;
 inline constexpr std::size_t kUnknownBodyBytes = std::size_t{16} << 10;
 /// How long an address of a host is believed.
 inline constexpr long kDnsSeconds = 30;
+inline constexpr Duration kSlowLookupRemembered = 5min;
 inline constexpr long kTcpKeepAliveSeconds = 15;
 
 }  // namespace weir::http::curl

@@ -56,7 +56,11 @@ Result<void> Transfer::set_options(const CurlOptions& options) {
   set(CURLOPT_PRIVATE, static_cast<void*>(this));
   set(CURLOPT_ERRORBUFFER, message_.data());
   set(CURLOPT_TIMEOUT_MS, milliseconds(request_.timeout));
-  set(CURLOPT_CONNECTTIMEOUT_MS, milliseconds(request_.connect_timeout));
+  // libcurl counts the lookup of the name as connecting, and throws a late answer away.
+  set(CURLOPT_CONNECTTIMEOUT_MS,
+      milliseconds(engine_.lookups_are_slow() ? request_.timeout : request_.connect_timeout));
+  // Without this, libcurl blocks our loop until a lookup that it has given up has ended.
+  set(CURLOPT_QUICK_EXIT, 1L);
   set(CURLOPT_MAXAGE_CONN, static_cast<long>(kConnectionIdleMax.count()));
   set(CURLOPT_DNS_CACHE_TIMEOUT, kDnsSeconds);
   // A store behind many addresses is used through many of them.
@@ -214,6 +218,8 @@ Result<ClientResponse> Transfer::result() {
   // libcurl takes an answer that ends among its header fields for a whole one without a body.
   if (*code_ == CURLE_OK && !header_ended_) code_ = CURLE_PARTIAL_FILE;
   if (*code_ != CURLE_OK) {
+    if (std::string_view(message_.data()).starts_with("Resolving timed out"))
+      engine_.note_slow_lookup();
     Error error = error_of({.code = *code_,
                             .anything_sent = anything_sent(),
                             .message = message_.data(),
