@@ -16,12 +16,14 @@ std::string joined(const Names& names) {
   return text;
 }
 
-/// Options may hold keys, so messages show what stands before them.
+/// Options may hold keys, so messages show what stands before them. Keys also stray in front of an
+/// '@', or behind an '&' that should be a '?'.
 std::unexpected<Error> wrong(std::string_view url, std::string why) {
-  std::size_t question = std::min(url.find('?'), url.size());
-  return fail(ErrorCode::invalid_argument, "store URL '" + std::string(url.substr(0, question)) +
-                                               (question < url.size() ? "?…" : "") +
-                                               "': " + std::move(why));
+  std::size_t options = url.find_first_of("?&");
+  std::string shown(url.substr(0, options));
+  if (std::size_t at = shown.rfind('@'); at != std::string::npos) shown.replace(0, at, "…");
+  if (options != std::string_view::npos) shown.append(1, url[options]).append("…");
+  return fail(ErrorCode::invalid_argument, "store URL '" + shown + "': " + std::move(why));
 }
 
 int digit_value(char c) {
@@ -90,13 +92,11 @@ Result<std::string> expand_variables(std::string_view text, const Variables& var
       continue;
     }
     std::size_t end = text.find('}', at);
-    if (end == std::string_view::npos)
-      return fail(ErrorCode::invalid_argument, "'${' without '}' in '" + std::string(text) + "'");
+    if (end == std::string_view::npos) return wrong(text, "'${' without '}'");
     std::string_view name = text.substr(at + 2, end - at - 2);
     auto found = variables.find(name);
     if (found == variables.end())
-      return fail(ErrorCode::invalid_argument, "variable ${" + std::string(name) +
-                                                   "} is not set, in '" + std::string(text) + "'");
+      return wrong(text, "variable ${" + std::string(name) + "} is not set");
     out += found->second;
     at = end + 1;
   }
@@ -131,6 +131,9 @@ Result<StoreUrl> parse_store_url(std::string_view raw, const Variables& variable
   while (url.path.size() > 1 && url.path.ends_with('/')) url.path.pop_back();
   bool bucket = url.scheme == "s3" || url.scheme == "gs";
   if (bucket && url.authority.empty()) return wrong(raw, "expected " + url.scheme + "://BUCKET/…");
+  if (bucket && url.authority.find_first_of(":@&") != std::string::npos)
+    return wrong(raw, "expected " + url.scheme +
+                          "://BUCKET/PREFIX?OPTIONS; the endpoint and credentials are options");
   if (!bucket && !url.authority.empty())
     return wrong(raw, url.scheme == "file" ? "a file URL has three slashes: file:///path"
                                            : "expected " + url.scheme + "://");

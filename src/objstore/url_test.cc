@@ -82,5 +82,15 @@ TEST(StoreUrl, does_not_repeat_what_an_option_holds) {
     EXPECT_EQ(message(parse_store_url(url, {})).find("hunter2"), std::string::npos) << url;
 }
 
+TEST(StoreUrl, does_not_repeat_a_secret_that_stands_in_the_wrong_place) {
+  for (const char* url :
+       {"s3://id:hunter2@bucket/p", "s3://id:hunter2/x@bucket", "gs://id:hunter2@bucket",
+        "s3a://id:hunter2@bucket", "s3://bucket&secret_access_key=hunter2",
+        "s3://b?secret_access_key=hunter2${", "s3://b?secret_access_key=hunter2&region=${NONE}"}) {
+    auto parsed = parse_store_url(url, {});
+    EXPECT_FALSE(parsed || parsed.error().message.contains("hunter2")) << url;
+  }
+}
+
 }  // namespace
 }  // namespace weir::objstore

@@ -125,6 +125,12 @@ class Start(unittest.TestCase):
     def test_unknown_host(self):
         self.gives_up("s3://bucket?endpoint=http://no-such-host.invalid&proxy=none", "check the name and the DNS")
 
+    def test_malformed_proxy(self):
+        url = self.url(self.always(200, EMPTY_LIST))
+        for proxy in (f"http://me:{SECRET}@127.0.0.1:99999", f"htp://me:{SECRET}@127.0.0.1:1"):
+            self.says(url.replace("proxy=none", f"proxy={proxy}"), "the proxy's address is malformed",
+                      no_proxy="", NO_PROXY="", WEIR_START_TIMEOUT="1s")
+
     def test_tls_to_a_plain_port(self):
         fake = self.always(200, EMPTY_LIST)
         self.says(self.url(fake).replace("http:", "https:"), "speaks TLS")

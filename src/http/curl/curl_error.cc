@@ -56,6 +56,12 @@ std::string_view advice(CURLcode code) {
 
 Error error_of(const Failure& failure) {
   std::string text = host_of(failure.url) + ": ";
+  // libcurl's sentence quotes the address, with its password.
+  if (failure.message.starts_with("Unsupported proxy") && !failure.anything_sent)
+    return {ErrorCode::configuration,
+            text +
+                "the proxy's address is malformed; write http://[USER:PASSWORD@]HOST:PORT, "
+                "with special characters of the password escaped"};
   if (failure.code == CURLE_SEND_FAIL_REWIND)
     // libcurl's own words are about the repetition that we refuse.
     text += "the connection was closed before an answer came";
