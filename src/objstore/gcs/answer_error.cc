@@ -44,6 +44,9 @@ ErrorCode code_of(Verb verb, int status, const Words& words, bool passing) {
   switch (status) {
     case 304:
     case 412:
+      // An organization's policy refuses with this status, too, whatever the object's state.
+      if (!is_conditional(verb) || words.reason == "orgPolicyConstraintFailed")
+        return ErrorCode::configuration;
       return verb == Verb::put_if_absent ? ErrorCode::already_exists : ErrorCode::precondition;
     case 404: {
       bool bucket =
@@ -57,7 +60,7 @@ ErrorCode code_of(Verb verb, int status, const Words& words, bool passing) {
     case 400: {
       bool checksum = says(words.message, "crc32c") || says(words.message, "CRC32C") ||
                       says(words.message, "checksum") || says(words.message, "MD5");
-      return checksum ? ErrorCode::unavailable : ErrorCode::invalid_argument;
+      return checksum ? ErrorCode::unavailable : ErrorCode::configuration;
     }
     default: return ErrorCode::configuration;
   }
@@ -86,7 +89,7 @@ Refusal refusal_of(Verb verb, const http::ClientResponse& answer, std::string_vi
   // A download is refused in plain text.
   out.bare_404 = answer.status == 404 && !words.in_form && !says(words.message, "No such object") &&
                  !says(words.message, "bucket does not exist");
-  bool passing = rate || out.bare_404 || answer.status == 408 || answer.status >= 500;
+  bool passing = rate || out.bare_404 || answer.status == 408 || answer.status >= 499;
   bool one_name = answer.text().contains("object mutation");
   out.throttled = (rate && !one_name) || answer.status == 503;
   out.retry_after = retry_after_of(answer);

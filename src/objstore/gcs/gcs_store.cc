@@ -256,8 +256,10 @@ rt::Task<Result<SharedBytes>> GcsStore::send_get_range(std::string name, std::ui
   if (!answer) co_return std::unexpected(std::move(answer).error());
   WEIR_CO_TRY(refuse_foreign_page(*answer, name));
   // 200: the whole object, from something between us and the store that knows no ranges.
-  if (answer->status == 200 && offset == 0 && answer->body.size() > length)
-    co_return answer->body.slice(0, narrow<std::size_t>(length));
+  if (answer->status == 200) {
+    if (answer->body.size() < offset + length) co_return past_the_end(name);
+    co_return answer->body.slice(narrow<std::size_t>(offset), narrow<std::size_t>(length));
+  }
   if (answer->body.size() < length) co_return past_the_end(name);
   if (answer->body.size() > length)
     co_return bad_answer(options_.describe(), "more than the range of object " + name);

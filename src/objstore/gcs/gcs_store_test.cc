@@ -115,6 +115,10 @@ TEST_F(GcsStoreTest, ranges_are_exact) {
   EXPECT_EQ(client_.sent_header(0, "range"), "bytes=3-5");
   client_.answer(206, "34");
   EXPECT_EQ(code(store_.get_range("a", 3, 3)), ErrorCode::invalid_argument);
+  client_.answer(200, "0123456789", {{"x-goog-generation", "7"}});
+  EXPECT_EQ(as_text(run(store_.get_range("a", 3, 3)).value_or(SharedBytes()).view()), "345");
+  client_.answer(200, "012", {{"x-goog-generation", "7"}});
+  EXPECT_EQ(code(store_.get_range("a", 3, 3)), ErrorCode::invalid_argument);
   client_.answer(416);
   EXPECT_EQ(code(store_.get_range("a", 30, 3)), ErrorCode::invalid_argument);
 }
@@ -267,7 +271,16 @@ TEST(GcsAnswerError, every_status_has_its_meaning) {
   constexpr const char* kRate =
       R"({"error":{"message":"slow","errors":[{"reason":"rateLimitExceeded"}]}})";
   constexpr const char* kCrc = R"({"error":{"message":"Provided CRC32C does not match"}})";
+  constexpr const char* kPolicy =
+      R"({"error":{"message":"no","errors":[{"reason":"orgPolicyConstraintFailed"}]}})";
+  constexpr const char* kKey = R"({"error":{"message":"Cloud KMS key is disabled"}})";
   const Row rows[] = {
+      {Verb::put_if_absent, 412, kPolicy, ErrorCode::configuration},
+      {Verb::put_if_match, 412, kPolicy, ErrorCode::configuration},
+      {Verb::put, 412, "", ErrorCode::configuration},
+      {Verb::get, 412, "", ErrorCode::configuration},
+      {Verb::get_range, 400, kKey, ErrorCode::configuration},
+      {Verb::put_if_absent, 499, "", ErrorCode::unknown_outcome},
       {Verb::put_if_absent, 412, "", ErrorCode::already_exists},
       {Verb::put_if_match, 412, "", ErrorCode::precondition},
       {Verb::get, 404, "No such object: b/a", ErrorCode::not_found},
@@ -280,7 +293,7 @@ TEST(GcsAnswerError, every_status_has_its_meaning) {
       {Verb::put_if_absent, 403, kRate, ErrorCode::unknown_outcome},
       {Verb::get, 403, kRate, ErrorCode::unavailable},
       {Verb::put_if_absent, 400, kCrc, ErrorCode::unavailable},
-      {Verb::put_if_absent, 400, "", ErrorCode::invalid_argument},
+      {Verb::put_if_absent, 400, "", ErrorCode::configuration},
       {Verb::put_if_absent, 413, "", ErrorCode::too_large},
       {Verb::put_if_absent, 429, "", ErrorCode::unknown_outcome},
       {Verb::put_if_absent, 500, "", ErrorCode::unknown_outcome},
