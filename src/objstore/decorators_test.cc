@@ -103,6 +103,16 @@ TEST_F(DecoratorTest, a_conditional_write_that_changed_nothing_is_repeated_a_few
   EXPECT_EQ(run(retry.put_if_absent("b", chain_of("x"))).error().code, ErrorCode::unavailable);
 }
 
+TEST_F(DecoratorTest, a_refused_retry_does_not_deny_what_an_earlier_attempt_may_have_done) {
+  ScriptedStore dying(memory_, runner_.loop());
+  RetryStore retry(dying, runner_.loop(), runner_.node().random());
+  dying.otherwise({.error = ErrorCode::configuration});
+  dying.script({{.error = ErrorCode::timed_out, .apply = true}});
+  EXPECT_EQ(run(retry.put("a", chain_of("x"))).error().code, ErrorCode::unknown_outcome);
+  dying.script({{.error = ErrorCode::unavailable}});
+  EXPECT_EQ(run(retry.put("b", chain_of("x"))).error().code, ErrorCode::configuration);
+}
+
 TEST_F(DecoratorTest, no_retry_begins_after_the_deadline) {
   ScriptedStore slow(memory_, runner_.loop());
   slow.otherwise({.before = 25s, .error = ErrorCode::timed_out});

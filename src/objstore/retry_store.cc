@@ -49,13 +49,20 @@ rt::Task<Result<T>> RetryStore::around(Request request) {
   MonoTime deadline = loop_.now() + law.deadline;
   constexpr bool kDeletes = std::is_same_v<T, RemoveFailures>;
   RemoveFailures lasting;
+  bool perhaps_applied = false;
   for (int attempt = 1;; ++attempt) {
     Result<T> result = co_await send<T>(inner(), request);
     if (result) budget_.earn();
+    bool again = may_improve(request.verb, result) && attempt < law.attempts_max;
+    if (!result && is_put(request.verb)) {
+      if (perhaps_applied && certainly_not_applied(result.error()))
+        result.error().code = ErrorCode::unknown_outcome;
+      perhaps_applied = outcome_unclear(result.error());
+    }
     if constexpr (kDeletes) {
       if (result) result->insert(result->end(), lasting.begin(), lasting.end());
     }
-    if (!may_improve(request.verb, result) || attempt >= law.attempts_max) co_return result;
+    if (!again) co_return result;
     MonoTime next = loop_.now() + pause(attempt);
     if (next >= deadline || !budget_.spend()) co_return result;
     if constexpr (kDeletes) {

@@ -4,7 +4,8 @@
 // every passing fault. A conditional write is repeated only where the error says that nothing was
 // applied (unavailable); unknown outcomes go up to its owner, who resolves them by reading
 // (docs/design.md, "Commit log"): a blind repetition would turn our own success into "exists". A
-// deletion is repeated for those of its names whose fault may pass.
+// deletion is repeated for those of its names whose fault may pass. A put stays unknown_outcome
+// if an attempt is refused after one that may have been applied.
 //
 // No attempt begins after the deadline of its verb (limits.h), which counts from the call. Pauses
 // have full jitter: any time up to a bound that doubles from kRetryPauseFirst to kRetryPauseMax. A
