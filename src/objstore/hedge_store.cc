@@ -18,13 +18,16 @@ std::uint64_t bytes_of(const Request& request) {
   return is_put(request.verb) ? request.body.size() : request.length;
 }
 
+/// Some stores delete name by name, sixteen at a time.
+constexpr Duration kAttemptPerNameRemoved = 100ms;
+
 Duration attempt_time(const Request& request) {
   std::uint64_t bytes = request.verb == Verb::get ? kAttemptGetBytesAssumed : bytes_of(request);
   bytes = std::min<std::uint64_t>(bytes, kObjectBytesMax);
   Duration base = is_conditional(request.verb)                          ? kAttemptCreateMax
                   : request.verb <= Verb::head && !is_put(request.verb) ? kAttemptReadMax
                                                                         : kAttemptOtherMax;
-  return base +
+  return base + kAttemptPerNameRemoved * narrow<std::int64_t>(request.names.size()) +
          Duration(narrow<std::int64_t>(bytes * 1'000 / kAttemptBytesPerSecondMin * 1'000'000));
 }
 

@@ -143,6 +143,12 @@ TEST_F(HedgeTest, a_large_body_has_more_time) {
   EXPECT_TRUE(run(hedge_.put("a", chain_of(body))));
 }
 
+TEST_F(HedgeTest, a_long_deletion_has_the_time_to_go_name_by_name) {
+  // Sixteen at a time, each in half a second.
+  inner_.script({{.before = 32s}});
+  EXPECT_TRUE(run(hedge_.remove(std::vector<std::string>(kRemoveNamesPerCallMax, "a"))));
+}
+
 TEST_F(HedgeTest, at_most_a_tenth_of_the_requests_is_hedged_however_slow_the_store_becomes) {
   learn(Verb::get, 0);
   ASSERT_TRUE(run(memory_.put("a", chain_of("x"))));
