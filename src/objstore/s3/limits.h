@@ -16,6 +16,7 @@ inline constexpr Duration kWholeObjectTimeout = 120s;
 inline constexpr Duration kConnectTimeout = 3s;
 /// The pause between two attempts to reach the store at the start.
 inline constexpr Duration kReachPause = 500ms;
+/// The time for the first attempt; it doubles after each that uses it up, to kRequestTimeout.
 inline constexpr Duration kReachTimeout = 4s;
 /// The longest wait for credentials; it does not count against the request's own timeout.
 inline constexpr Duration kCredentialsTimeout = 10s;

@@ -135,11 +135,15 @@ rt::Task<void> S3Store::remove_singly(std::vector<std::string>& keys, RemoveFail
 
 rt::Task<Result<void>> S3Store::reach(MonoTime deadline) {
   for (;;) {
+    const MonoTime begin = loop_.now();
     Result<Page> page = co_await list_in({.prefix = "",
                                           .continuation = "",
-                                          .timeout = kReachTimeout,
+                                          .timeout = reach_timeout_,
                                           .nonsense = ErrorCode::configuration});
     if (page) co_return Result<void>{};
+    // A store that is always this slow would otherwise keep the broker from ever starting.
+    if (loop_.now() - begin >= reach_timeout_ - kReachPause)
+      reach_timeout_ = std::min(2 * reach_timeout_, kRequestTimeout);
     bool passing = page.error().is(ErrorCode::unavailable) || page.error().is(ErrorCode::timed_out);
     if (!passing || loop_.now() + kReachPause >= deadline) co_return std::unexpected(page.error());
     co_await rt::sleep_for(loop_, kReachPause);

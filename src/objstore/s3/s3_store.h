@@ -17,6 +17,7 @@
 #include "objstore/pressure.h"
 #include "objstore/s3/connection.h"
 #include "objstore/s3/express_session.h"
+#include "objstore/s3/limits.h"
 #include "objstore/s3/multipart.h"
 
 namespace weir::objstore::s3 {
@@ -101,6 +102,7 @@ class S3Store final : public ObjectStore {
   PressureSignal& pressure_;
   Logger* logger_;
   bool has_written_ = false;
+  Duration reach_timeout_ = kReachTimeout;
   S3Options options_;
   /// What is put before a name: "prefix/" or nothing.
   std::string key_prefix_;

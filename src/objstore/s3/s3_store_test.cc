@@ -302,6 +302,16 @@ TEST_F(S3StoreTest, reach_repeats_what_may_pass_and_gives_up_in_time) {
   EXPECT_EQ(client_.requests.size(), 1u);
 }
 
+TEST_F(S3StoreTest, reach_gives_a_slow_store_more_time_with_each_try) {
+  client_.delay = kReachTimeout;
+  client_.handler = [](const http::ClientRequest& request) -> Result<http::ClientResponse> {
+    if (request.timeout <= kReachTimeout) return fail(ErrorCode::timed_out, "too slow");
+    return FakeClient::response(200, "<ListBucketResult/>");
+  };
+  EXPECT_EQ(code(store_->reach(runner_.loop().now() + 1s)), ErrorCode::timed_out);
+  EXPECT_TRUE(run(store_->reach(runner_.loop().now() + 1s)));
+}
+
 TEST_F(S3StoreTest, a_success_without_an_etag_or_with_an_error_inside_is_no_success) {
   const char* error = "<Error><Code>InternalError</Code></Error>";
   for (const auto& answer : {FakeClient::response(200, error), FakeClient::response(204),
