@@ -96,5 +96,5 @@ class BrokerOnGcs(unittest.TestCase):
         self.assertNotEqual(broker.wait(15), 0)
         lines = [line for line in self.logged().splitlines() if line.startswith("weir broker:")]
         self.assertEqual(len(lines), 1, self.logged())
-        self.assertIn("gs://no-such-bucket/cluster", lines[0])
+        self.assertRegex(lines[0], r"gs://no-such-bucket@\S+/cluster")
         self.assertIn("create the bucket", lines[0])

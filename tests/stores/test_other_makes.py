@@ -44,6 +44,12 @@ class NotModified(MemoryS3):
         return super().answer(request)
 
 
+class IgnoresConditions(MemoryS3):
+    def answer(self, request):
+        del request.fields["if-none-match"]
+        return super().answer(request)
+
+
 class KnowsOnlyMd5(MemoryS3):
     def answer(self, request):
         if "x-amz-checksum-crc32c" in request.fields:
@@ -111,6 +117,15 @@ class OtherMakes(BentStoreCase):
 
     def test_304_means_that_the_object_exists(self):
         self.assert_keeps_a_record(self.broker_on(NotModified()))
+
+    def test_a_bucket_that_was_copied_to_another_server_is_probed_again(self):
+        good, bad = MemoryS3(), IgnoresConditions()
+        self.broker_on(good).stop()
+        self.addClassCleanup(bad.stop)
+        bad.objects.update(good.objects)
+        with self.assertRaisesRegex(AssertionError, "does not honour create-if-absent"):
+            self.fleet.broker(S3Store(bad, ""))
+        self.fleet.brokers.pop()  # That it ended is no complaint.
 
     def test_a_store_without_checksums_is_told_the_option(self):
         with self.assertRaisesRegex(AssertionError, "501 NotImplemented.*checksum=none"):

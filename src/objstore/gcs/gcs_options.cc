@@ -8,6 +8,8 @@
 namespace weir::objstore::gcs {
 namespace {
 
+constexpr std::string_view kGoogleEndpoint = "https://storage.googleapis.com";
+
 std::unexpected<Error> wrong(std::string why) {
   return fail(ErrorCode::invalid_argument, std::move(why));
 }
@@ -42,7 +44,13 @@ std::string escape(std::string_view text) {
 }
 
 std::string GcsOptions::describe() const {
-  return "gs://" + bucket + (prefix.empty() ? "" : "/" + prefix);
+  std::string host;
+  if (endpoint != kGoogleEndpoint) {
+    host = endpoint.substr(std::min(endpoint.find("://") + 3, endpoint.size()));
+    host = host.substr(0, host.find('/'));
+    host = "@" + host.substr(host.rfind('@') + 1);
+  }
+  return "gs://" + bucket + host + (prefix.empty() ? "" : "/" + prefix);
 }
 
 Result<GcsOptions> gcs_options(const StoreUrl& url, const Variables& variables) {
@@ -70,7 +78,7 @@ Result<GcsOptions> gcs_options(const StoreUrl& url, const Variables& variables) 
     out.anonymous = out.credentials_file.empty();
     out.same_name_gap = 0s;
   }
-  if (out.endpoint.empty()) out.endpoint = "https://storage.googleapis.com";
+  if (out.endpoint.empty()) out.endpoint = kGoogleEndpoint;
   if (!out.endpoint.starts_with("http://") && !out.endpoint.starts_with("https://"))
     return wrong("endpoint begins with http:// or https://");
   while (out.endpoint.ends_with('/')) out.endpoint.pop_back();

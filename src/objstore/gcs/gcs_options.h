@@ -32,6 +32,8 @@ struct GcsOptions {
   /// The time allowed for one request, not counting the time for its bytes.
   Duration request_timeout{};
 
+  /// Returns "gs://bucket/prefix", or "gs://bucket@host:port/prefix" if the endpoint is not
+  /// Google's. The probe's mark tells stores apart by this.
   std::string describe() const;
 };
 

@@ -329,6 +329,11 @@ TEST(GcsOptions, reads_url_and_environment) {
     EXPECT_FALSE(gcs_options(*parse_store_url(bad, {}), {})) << bad;
 }
 
+TEST(GcsOptions, another_endpoint_is_another_store) {
+  EXPECT_EQ(options_of("gs://bucket/p?endpoint=http://u:hunter2@h:1/x").describe(),
+            "gs://bucket@h:1/p");
+}
+
 TEST(WritePace, forgets_what_is_long_ago_and_is_bounded) {
   WritePace pace(1s);
   MonoTime now = MonoTime() + 1h;

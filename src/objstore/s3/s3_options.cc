@@ -166,7 +166,9 @@ std::string S3Options::base_url() const {
 }
 
 std::string S3Options::describe() const {
-  return "s3://" + bucket + (prefix.empty() ? "" : "/" + prefix);
+  std::string host;
+  if (endpoint != amazon_endpoint(*this)) host = "@" + endpoint.substr(endpoint.rfind('/') + 1);
+  return "s3://" + bucket + host + (prefix.empty() ? "" : "/" + prefix);
 }
 
 Result<S3Options> s3_options(const StoreUrl& url, const Variables& variables,

@@ -59,7 +59,8 @@ struct S3Options {
   bool over_tls() const { return endpoint.starts_with("https://"); }
   /// Returns "https://bucket.host", or "https://host/bucket".
   std::string base_url() const;
-  /// Returns "s3://bucket/prefix".
+  /// Returns "s3://bucket/prefix", or "s3://bucket@host:port/prefix" if the endpoint is not
+  /// Amazon's. The probe's mark tells stores apart by this.
   std::string describe() const;
 };
 

@@ -312,6 +312,11 @@ TEST_F(S3StoreTest, reach_gives_a_slow_store_more_time_with_each_try) {
   EXPECT_TRUE(run(store_->reach(runner_.loop().now() + 1s)));
 }
 
+TEST_F(S3StoreTest, another_endpoint_is_another_store) {
+  open("s3://bucket/p?endpoint=https://h:1");
+  EXPECT_EQ(store_->describe(), "s3://bucket@h:1/p");
+}
+
 TEST_F(S3StoreTest, a_success_without_an_etag_or_with_an_error_inside_is_no_success) {
   const char* error = "<Error><Code>InternalError</Code></Error>";
   for (const auto& answer : {FakeClient::response(200, error), FakeClient::response(204),
