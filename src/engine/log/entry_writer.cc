@@ -17,6 +17,29 @@ constexpr Duration kBackoffFirst = 5ms;
 constexpr Duration kBackoffMax = 1s;
 /// An error that a person must correct does not go away within milliseconds.
 constexpr Duration kBackoffConfiguration = 2s;
+constexpr Duration kBreakMin = 1ms;
+constexpr Duration kBreakMax = 500ms;
+constexpr int kStreakPerBreak = 8;
+
+/// The winner of a position learns first that it is taken. If it always has commands, it also wins
+/// every later one, and its peers cannot even vouch. So a streak of wins ends with a break,
+/// in which a peer can finish a lost create, read the log and create again.
+class WinningStreak {
+ public:
+  void note_commit(MonoTime begun, MonoTime now) {
+    const Duration length = std::clamp<Duration>(2 * (now - begun), kBreakMin, kBreakMax);
+    if (!last_commit_ || begun - *last_commit_ >= length) began_ = begun;
+    last_commit_ = now;
+    if (now - began_ >= kStreakPerBreak * length) began_ = break_end_ = now + length;
+  }
+  void note_loss() { last_commit_.reset(); }
+  MonoTime break_end() const { return break_end_; }
+
+ private:
+  MonoTime began_{};
+  std::optional<MonoTime> last_commit_;
+  MonoTime break_end_{};
+};
 
 }  // namespace
 
@@ -53,6 +76,7 @@ EntryWriter::EntryWriter(Parts parts, Source source, Duration commit_gap)
 
 rt::Task<void> EntryWriter::run() {
   Duration backoff = kBackoffFirst;
+  WinningStreak streak;
   // A stopping broker does not register again, so commands that wait for that are given up.
   auto over = [this] { return give_up_ && (!has_work() || parts_.loop.now() >= *give_up_); };
   while (!over()) {
@@ -62,6 +86,8 @@ rt::Task<void> EntryWriter::run() {
       continue;
     }
     MonoTime due = next_start();
+    if (!give_up_ && parts_.follower.state().brokers().size() > 1)
+      due = std::max(due, streak.break_end());
     if (parts_.loop.now() < due) {
       // `stop` ends the wait, which may be seconds.
       co_await wake_.wait_until(due);
@@ -70,7 +96,12 @@ rt::Task<void> EntryWriter::run() {
     if (!trying_since_) trying_since_ = parts_.loop.now();
     co_await read_what_others_wrote();
     if (!has_work()) continue;
+    const CommandCounter first = source_.queue.first();
     auto progressed = co_await write_once();
+    if (source_.queue.first() == first)
+      streak.note_loss();
+    else
+      streak.note_commit(last_start_, parts_.loop.now());
     if (progressed && *progressed) {
       backoff = kBackoffFirst;
       continue;

@@ -158,5 +158,33 @@ TEST_F(ProposerTest, without_room_records_are_refused_and_all_else_goes_on) {
   EXPECT_TRUE(a->ready());
 }
 
+TEST_F(ProposerTest, a_broker_that_always_has_commands_lets_its_peers_write) {
+  auto start_distant = [this](const char* host) -> SteeredBroker& {
+    Options options = quick_options(host);
+    options.request_budget.requests_per_second = 1'000;
+    SteeredBroker& broker = steered(options);
+    broker.log.create_takes = 20ms;
+    broker.log.read_takes = host == std::string_view("a") ? 4ms : 5ms;
+    return broker;
+  };
+  SteeredBroker& a = start_distant("a");
+  SteeredBroker& b = start_distant("b");
+  const api::PartitionRef at = topic(a);
+  auto keep_a_busy = [&](Duration time) {
+    for (Duration spent{}; spent < time; spent += 10ms) {
+      send(a, at, "a");
+      world_.run_for(10ms);
+    }
+  };
+  const Incarnation first = b.incarnation();
+  keep_a_busy(500ms);
+  for (int second = 0; second < 12; ++second) {
+    const Answer& answer = send(b, at, "b");
+    keep_a_busy(1s);
+    EXPECT_TRUE(acknowledged(answer)) << second;
+  }
+  EXPECT_EQ(b.incarnation(), first);
+}
+
 }  // namespace
 }  // namespace weir::engine
