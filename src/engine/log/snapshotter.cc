@@ -138,7 +138,8 @@ rt::Task<Result<void>> Snapshotter::write() {
   writer_.reset();
   rests_until_ = parts_.loop.now() + spent * kRestPerWork;
   std::uint64_t counter = ++counter_;
-  std::string name = snapshot_name(at, parts_.proposer.incarnation(), counter);
+  const Incarnation writer = parts_.proposer.incarnation();
+  std::string name = snapshot_name(at, writer, counter);
   const std::size_t size = bytes.size();
   WEIR_CO_TRY(co_await put_snapshot(parts_.store, name, std::move(bytes)));
   bytes_.set(narrow<std::int64_t>(size));
@@ -147,6 +148,9 @@ rt::Task<Result<void>> Snapshotter::write() {
   seconds_.observe(static_cast<std::uint64_t>((parts_.loop.now() - begun).count() / 1000));
   parts_.logger.info("snapshot_written", {{"object", name}, {"bytes", size}});
 
+  // A note names the object by the incarnation that proposes it.
+  if (writer != parts_.proposer.incarnation())
+    co_return fail(ErrorCode::cancelled, "the broker registered anew before it could note " + name);
   state::command::NoteSnapshot note;
   note.snapshot_position = narrow<std::int64_t>(at.value);
   note.snapshot_counter = narrow<std::int64_t>(counter);
