@@ -133,15 +133,8 @@ rt::Task<std::vector<api::FetchedPartition>> BucketData::fetch(std::vector<api::
 
 rt::Task<std::vector<api::TimestampAnswer>> BucketData::find_timestamps(
     std::vector<api::TimestampQuery> queries, MonoTime deadline) {
-  std::vector<api::TimestampAnswer> answers(queries.size());
-  auto proved = co_await core_.follower().barrier(deadline);
-  for (std::size_t i = 0; i < queries.size(); ++i) {
-    if (proved)
-      answers[i] = co_await find_timestamp(core_.follower(), reader_, queries[i]);
-    else
-      answers[i].failure = proved.error();
-  }
-  co_return answers;
+  return engine::find_timestamps({parts_.loop, core_.follower(), reader_}, std::move(queries),
+                                 deadline);
 }
 
 }  // namespace weir::engine

@@ -13,6 +13,11 @@ namespace {
 
 /// Spans that one read walks through; the list of them stays small beside their records.
 constexpr std::size_t kSpansPerReadMax = 8'192;
+constexpr Duration kReplacementWaitMax = 5s;
+
+std::unexpected<Error> missing(const Error& not_found) {
+  return fail(ErrorCode::unavailable, not_found.message + "; the object is missing from the store");
+}
 
 }  // namespace
 
@@ -50,14 +55,13 @@ rt::Task<Result<BytesChain>> Reader::read(Range range, Reading& reading) {
   auto records = co_await read_once(range, reading);
   if (records || !records.error().is(ErrorCode::not_found)) co_return records;
   // A peer has replaced the object since we folded; what replaced it is in the log by now.
-  WEIR_CO_TRY(co_await parts_.follower.barrier(parts_.loop.now() + 5s));
+  WEIR_CO_TRY(co_await parts_.follower.barrier(parts_.loop.now() + kReplacementWaitMax));
   records = co_await read_once(range, reading);
   if (!records && records.error().is(ErrorCode::not_found)) {
     const std::vector<state::SpanInfo> spans = spans_of(range);
     if (!spans.empty() && spans.front().base <= range.from)
       filler_.report_unreadable("object_missing", range.at, spans.front(), records.error());
-    co_return fail(ErrorCode::unavailable,
-                   records.error().message + "; the object is missing from the store");
+    co_return missing(records.error());
   }
   co_return records;
 }
@@ -206,6 +210,12 @@ rt::Task<Result<BytesChain>> Reader::region(api::PartitionRef at, state::SpanInf
   Cache::Room room = co_await gate_.take(bytes, parts_.loop.now() + kRoomWaitMax);
   Result<SharedBytes> loaded;
   if (room.bytes() == bytes) loaded = co_await filler_.load(at, span, std::move(room));
+  if (!loaded && loaded.error().is(ErrorCode::not_found)) {
+    WEIR_CO_TRY(co_await parts_.follower.barrier(parts_.loop.now() + kReplacementWaitMax));
+    if (spans_of({.at = at, .from = span.base, .before = span.base.next()}) == std::vector{span})
+      filler_.report_unreadable("object_missing", at, span, loaded.error());
+    co_return missing(loaded.error());
+  }
   if (!loaded) co_return std::unexpected(loaded.error());
   if (loaded->empty())
     co_return fail(ErrorCode::unavailable,

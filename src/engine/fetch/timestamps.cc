@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/limits.h"
 #include "record/batch_error.h"
 #include "record/search.h"
+#include "rt/scope.h"
 
 namespace weir::engine {
 
@@ -12,13 +14,17 @@ namespace {
 
 using Match = std::optional<record::TimestampMatch>;
 
-/// This much is decompressed without reserving memory, since searches run one at a time.
+/// This much is decompressed without reserving memory, since one batch is searched at a time.
 constexpr std::size_t kRecordsBytesFirst = 1u << 20;
 /// The output grows by doubling, and the decompressor has a window.
 constexpr std::size_t kCopiesWhileDecompressing = 3;
 /// A search for the greatest timestamp reads at most this many spans, then answers with the best
 /// that it has seen.
 constexpr int kSpansSearchedMax = 32;
+/// A request searches as many partitions side by side as catch-up readers have room for regions of
+/// this size, and leaves half of the loads to fetches.
+constexpr std::size_t kUsualRegionBytes = 4u << 20;
+constexpr std::size_t kSearchesAtOnceMax = kLoadsInFlightMax / 2;
 
 Result<Match> search_batch(const record::BatchView& batch, record::TimestampQuery query, bool max,
                            Cache& cache) {
@@ -83,10 +89,8 @@ std::optional<state::SpanInfo> next_promising(const state::State& state, api::Pa
   return found;
 }
 
-}  // namespace
-
-rt::Task<api::TimestampAnswer> find_timestamp(Follower& follower, Reader& reader,
-                                              api::TimestampQuery query) {
+rt::Task<api::TimestampAnswer> find_timestamp(SearchParts parts, api::TimestampQuery query,
+                                              MonoTime deadline) {
   api::TimestampAnswer answer;
   bool max = query.timestamp_ms == api::kQueryMaxTimestamp;
   std::int64_t target = query.timestamp_ms;
@@ -94,7 +98,7 @@ rt::Task<api::TimestampAnswer> find_timestamp(Follower& follower, Reader& reader
   std::optional<state::SpanInfo> searched;
   for (int spans = 1;; ++spans) {
     // The state may change while a region is read, so each step looks it up again.
-    const state::State& state = follower.state();
+    const state::State& state = parts.follower.state();
     std::optional<api::PartitionInfo> info = state.partition(query.at);
     if (!info) {
       answer.refusal = api::Refusal::unknown_partition;
@@ -114,7 +118,8 @@ rt::Task<api::TimestampAnswer> find_timestamp(Follower& follower, Reader& reader
       });
     }
     if (!span) co_return answer;
-    auto region = co_await reader.region(query.at, *span);
+    Result<BytesChain> region = fail(ErrorCode::timed_out, "the search did not end in time");
+    if (parts.loop.now() < deadline) region = co_await parts.reader.region(query.at, *span);
     if (!region) {
       answer.failure = region.error();
       co_return answer;
@@ -122,7 +127,7 @@ rt::Task<api::TimestampAnswer> find_timestamp(Follower& follower, Reader& reader
     record::TimestampQuery search;
     search.target = WallMillis(target);
     search.offset_min = info->start;
-    auto match = search_region(*region, search, max, reader.cache());
+    auto match = search_region(*region, search, max, parts.reader.cache());
     if (!match) {
       answer.failure = match.error();
       co_return answer;
@@ -138,6 +143,39 @@ rt::Task<api::TimestampAnswer> find_timestamp(Follower& follower, Reader& reader
     from = Offset(span->base.value + span->records);
     if (!max && from >= info->end) co_return answer;
   }
+}
+
+struct Searches {
+  std::vector<api::TimestampQuery> queries;
+  std::vector<api::TimestampAnswer> answers;
+  std::size_t begun = 0;
+};
+
+rt::Task<void> search_while_any_is_left(SearchParts parts, Searches& searches, MonoTime deadline) {
+  while (searches.begun < searches.queries.size()) {
+    const std::size_t index = searches.begun++;
+    api::TimestampAnswer answer = co_await find_timestamp(parts, searches.queries[index], deadline);
+    searches.answers[index] = std::move(answer);
+  }
+}
+
+}  // namespace
+
+rt::Task<std::vector<api::TimestampAnswer>> find_timestamps(
+    SearchParts parts, std::vector<api::TimestampQuery> queries, MonoTime deadline) {
+  Searches searches{.queries = std::move(queries)};
+  searches.answers.resize(searches.queries.size());
+  if (auto proved = co_await parts.follower.barrier(deadline); !proved) {
+    for (api::TimestampAnswer& answer : searches.answers) answer.failure = proved.error();
+    co_return std::move(searches.answers);
+  }
+  const std::size_t at_once = std::clamp<std::size_t>(
+      parts.reader.cache().catch_up_share() / kUsualRegionBytes, 1, kSearchesAtOnceMax);
+  rt::Scope scope(parts.loop);
+  for (std::size_t i = 0; i < at_once; ++i)
+    scope.spawn(search_while_any_is_left(parts, searches, deadline));
+  co_await scope.join();
+  co_return std::move(searches.answers);
 }
 
 }  // namespace weir::engine

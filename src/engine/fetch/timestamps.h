@@ -7,14 +7,24 @@
 // late.
 #pragma once
 
+#include <vector>
+
 #include "api/engine.h"
 #include "engine/fetch/reader.h"
 #include "engine/log/follower.h"
 
 namespace weir::engine {
 
-/// Answers one query from the state as it is. The caller runs a barrier first.
-rt::Task<api::TimestampAnswer> find_timestamp(Follower& follower, Reader& reader,
-                                              api::TimestampQuery query);
+/// All of them outlive the search.
+struct SearchParts {
+  rt::Loop& loop;
+  Follower& follower;
+  Reader& reader;
+};
+
+/// Answers the queries after a barrier, several side by side. No region is read after `deadline`;
+/// queries that need one fail with `timed_out`.
+rt::Task<std::vector<api::TimestampAnswer>> find_timestamps(
+    SearchParts parts, std::vector<api::TimestampQuery> queries, MonoTime deadline);
 
 }  // namespace weir::engine
