@@ -1,6 +1,7 @@
 #include "engine/produce/held_batches.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "engine/limits.h"
 
@@ -68,12 +69,17 @@ void HeldBatches::examine(QueuedBatch batch, api::Refusal refusal) {
     return;
   }
   batch.resumes = false;
+  if (auto found = offered_.find(batch.item.at); found != offered_.end())
+    std::erase_if(found->second, [&](const Offered& offered) {
+      return offered.call == batch.call && offered.index == batch.index;
+    });
   if (try_release(batch)) return;
-  if (stopping_ || waiting_ >= kAheadBatchesMax) {
+  if (stopping_)
+    batch.fail({ErrorCode::cancelled, "the broker is stopping"});
+  else if (waiting_ >= kAheadBatchesMax)
     refuse_after_barrier(std::move(batch));
-    return;
-  }
-  wait(std::move(batch));
+  else
+    wait(std::move(batch));
 }
 
 void HeldBatches::wait(QueuedBatch batch) {
@@ -85,7 +91,8 @@ void HeldBatches::wait(QueuedBatch batch) {
   const MonoTime now = loop_.now();
   const MonoTime latest = now + std::min(left / 2, kAheadLongWaitMax);
   watch_leaders();
-  const MonoTime give_up = std::min(latest, std::max(now + kAheadWaitMax, leaders_settled_));
+  const MonoTime usual = std::min(latest, std::max(now + kAheadWaitMax, leaders_settled_));
+  const MonoTime give_up = follows_offered(batch) ? latest : usual;
   // Batches wait in the order of their sequences, and none gives up before an earlier one.
   std::vector<Ahead>& waiting = ahead_[batch.item.at];
   auto follows = [&](const Ahead& other) { return precedes(batch, other.batch); };
@@ -99,7 +106,21 @@ void HeldBatches::offer_again(QueuedBatch batch) {
   if (auto found = ahead_.find(batch.item.at); found != ahead_.end())
     for (Ahead& other : found->second)
       if (precedes(batch, other.batch)) other.give_up = other.latest;
+  offered_[batch.item.at].push_back({batch.item.info.producer, batch.call, batch.index});
   batcher_.add(std::move(batch));
+}
+
+bool HeldBatches::follows_offered(const QueuedBatch& batch) const {
+  const auto found = offered_.find(batch.item.at);
+  return found != offered_.end() && std::ranges::any_of(found->second, [&](const Offered& offered) {
+           return offered.producer == batch.item.info.producer && !offered.is_answered();
+         });
+}
+
+void HeldBatches::forget_answered() {
+  if (offered_.empty()) return;
+  for (auto& item : offered_) std::erase_if(item.second, std::mem_fn(&Offered::is_answered));
+  std::erase_if(offered_, [](const auto& item) { return item.second.empty(); });
 }
 
 void HeldBatches::watch_leaders() {
@@ -117,6 +138,7 @@ void HeldBatches::release_ready(std::vector<Ahead>& waiting) {
 
 void HeldBatches::on_changed(const std::vector<api::PartitionRef>& changed) {
   watch_leaders();
+  forget_answered();
   if (ahead_.empty()) return;
   for (const api::PartitionRef& at : changed) {
     auto found = ahead_.find(at);
@@ -128,6 +150,7 @@ void HeldBatches::on_changed(const std::vector<api::PartitionRef>& changed) {
 
 void HeldBatches::on_all_changed() {
   watch_leaders();
+  forget_answered();
   for (auto& item : ahead_) release_ready(item.second);
   std::erase_if(ahead_, [](const auto& item) { return item.second.empty(); });
 }
@@ -180,8 +203,14 @@ rt::Task<void> HeldBatches::refuse(QueuedBatch batch) {
   state::ProducerRun run = run_of(info);
   run.resumes = batch.resumes;
   state::ItemOutcome now = follower_.state().check_run(batch.item.at, run, info.records);
-  if (now.refusal == api::Refusal::none && !stopping_) {
+  if (now.refusal == api::Refusal::none) {
     offer_again(std::move(batch));
+    co_return;
+  }
+  const bool early = now.refusal == api::Refusal::out_of_order_sequence ||
+                     now.refusal == api::Refusal::unknown_producer;
+  if (early && follows_offered(batch)) {
+    batch.fail({ErrorCode::unavailable, "an earlier batch of the producer is not committed yet"});
     co_return;
   }
   api::ProduceOutcome outcome;
@@ -189,8 +218,7 @@ rt::Task<void> HeldBatches::refuse(QueuedBatch batch) {
   if (now.refusal == api::Refusal::duplicate) {
     outcome.base_offset = Offset(now.value);
   } else if (now.refusal != api::Refusal::duplicate_forgotten) {
-    outcome.refusal =
-        now.refusal == api::Refusal::none ? api::Refusal::out_of_order_sequence : now.refusal;
+    outcome.refusal = now.refusal;
   }
   batch.finish(std::move(outcome));
 }

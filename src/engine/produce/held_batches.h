@@ -10,6 +10,10 @@
 // A client whose earlier batch has failed repeats it only when it has this answer, so the wait is
 // short. It lasts as long as the request allows where the predecessor is probably under way: this
 // broker has offered it again, or leaders have just moved.
+//
+// A client that is told "out of order" for the batch after its last acknowledged one gives up, or
+// begins a new epoch. So a batch fails in a way that asks for a repeat, and is not refused, if its
+// predecessor is still being committed here, or if the broker stops and cannot let it wait.
 #pragma once
 
 #include <unordered_map>
@@ -41,10 +45,20 @@ class HeldBatches final : public RefusedBatches {
     /// `give_up` may be put off until this time.
     MonoTime latest;
   };
+  /// A batch that was offered again. The call is shared as in QueuedBatch.
+  struct Offered {
+    ProducerId producer;
+    std::shared_ptr<ProduceCall> call;
+    std::size_t index = 0;
+    bool is_answered() const { return call->open == 0 || call->outcomes[index].settled; }
+  };
   /// Answers, refuses or offers the batch again. Returns false if it still has to wait.
   bool try_release(QueuedBatch& batch);
   void wait(QueuedBatch batch);
   void offer_again(QueuedBatch batch);
+  /// Tells whether a batch of the same producer and partition was offered again and is under way.
+  bool follows_offered(const QueuedBatch& batch) const;
+  void forget_answered();
   void watch_leaders();
   void release_ready(std::vector<Ahead>& waiting);
   void refuse_after_barrier(QueuedBatch batch);
@@ -54,6 +68,7 @@ class HeldBatches final : public RefusedBatches {
   Follower& follower_;
   Batcher& batcher_;
   std::unordered_map<api::PartitionRef, std::vector<Ahead>, api::PartitionHash> ahead_;
+  std::unordered_map<api::PartitionRef, std::vector<Offered>, api::PartitionHash> offered_;
   std::size_t waiting_ = 0;
   bool stopping_ = false;
   LeaderEpoch placement_epoch_;

@@ -32,6 +32,12 @@ class HeldBatchesTest : public testing::ClusterFixture {
     get(node("a"), a_->delete_topics({at_.topic}, soon("a")));
     at_.topic = create_topic("a", a_, "t");
   }
+  EngineNode& restart_with_flushes_after(Duration window) {
+    Options slow = testing::quick_options("a");
+    slow.flush_interval_min = slow.flush_interval_max = window;
+    node("a").kill();
+    return start("a", slow);
+  }
   Values stored_after(Duration time) {
     world_.run_for(time);
     return testing::values_of(fetch("a", a_, at_, Offset(0)).records);
@@ -82,14 +88,39 @@ TEST_F(HeldBatchesTest, a_gap_is_refused_soon_where_leaders_have_settled) {
 }
 
 TEST_F(HeldBatchesTest, a_batch_waits_on_while_its_predecessors_land_one_by_one) {
-  Options slow = testing::quick_options("a");
-  slow.flush_interval_min = slow.flush_interval_max = 900ms;
-  node("a").kill();
-  EngineNode& a = start("a", slow);
+  EngineNode& a = restart_with_flushes_after(900ms);
   const api::ProduceOutcome& last = post("a", a, 4);
   for (std::int32_t sequence : {3, 2, 1, 0}) post("a", a, sequence);
   world_.run_for(10s);
   EXPECT_EQ(last.base_offset, Offset(4));
+}
+
+TEST_F(HeldBatchesTest, a_batch_waits_for_a_predecessor_that_was_offered_again_before_it_came) {
+  post("a", a_, 0);
+  EngineNode& a = restart_with_flushes_after(3s);
+  for (std::int32_t sequence : {0, 1, 2}) post("a", a, sequence);
+  world_.run_for(10s);
+  EXPECT_EQ(outcomes_.back().base_offset, Offset(2));
+}
+
+TEST_F(HeldBatchesTest, a_batch_is_not_out_of_order_because_its_predecessor_commits_slowly) {
+  post("a", a_, 0);
+  EngineNode& a = restart_with_flushes_after(12s);
+  for (std::int32_t sequence : {0, 1, 2}) post("a", a, sequence);
+  world_.run_for(25s);
+  ASSERT_EQ(outcomes_[2].base_offset, Offset(1));
+  EXPECT_EQ(outcomes_[3].refusal, api::Refusal::none);
+  EXPECT_TRUE(outcomes_[3].failure.has_value());
+}
+
+TEST_F(HeldBatchesTest, a_broker_that_stops_sends_an_early_batch_elsewhere) {
+  post("a", a_, 0);
+  EngineNode& a = restart_with_flushes_after(3s);
+  const api::ProduceOutcome& early = post("a", a, 2);
+  run(node("a"), a->stop(soon("a")));
+  world_.run_for(1s);
+  ASSERT_TRUE(early.failure.has_value());
+  EXPECT_EQ(early.failure->code, ErrorCode::cancelled);
 }
 
 }  // namespace
