@@ -1,4 +1,4 @@
-// Many fetches that wait for one partition.
+// Many fetches that wait for one partition, and fetches that need many loads.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -32,6 +32,33 @@ class FetcherTest : public testing::SteeredCluster {
     }
     return std::ranges::min(times);
   }
+  /// Has one record written to each partition, all in one flush.
+  void write_to_all(const std::vector<api::FetchItem>& partitions) {
+    std::vector<api::ProduceItem> items;
+    for (const api::FetchItem& each : partitions)
+      items.push_back(testing::batch_of(each.at, {"x"}));
+    get(node("a"), a_->produce(std::move(items), soon("a")));
+  }
+  std::vector<api::FetchItem> make_partitions(std::int32_t count) {
+    const TopicId id = create_topic("a", a_.engine, "wide", count);
+    std::vector<api::FetchItem> items;
+    for (std::int32_t p = 0; p < count; ++p)
+      items.push_back({{id, PartitionIndex(p)}, Offset(0), 1u << 20});
+    return items;
+  }
+  /// Returns a broker with an empty cache and a slow way to the log.
+  testing::SteeredBroker& reader_whose_reads_take(Duration time) {
+    Options options = testing::quick_options("b");
+    options.poll_quiet = 100ms;
+    testing::SteeredBroker& b = steered(options);
+    b.log.read_takes = time;
+    return b;
+  }
+  Fetched& begin_fetch(testing::SteeredBroker& broker, std::vector<api::FetchItem> items) {
+    const api::FetchOptions options{.bytes_max = 1u << 26, .deadline = broker->loop().now()};
+    begin(broker, broker->fetch(std::move(items), options, nullptr), fetched_.emplace_back());
+    return fetched_.back();
+  }
 
   testing::SteeredBroker& a_ = steered(testing::quick_options("a"));
   api::PartitionRef at_ = topic(a_);
@@ -52,6 +79,34 @@ TEST_F(FetcherTest, those_that_still_wait_are_woken_whichever_have_left) {
 
 TEST_F(FetcherTest, leaving_costs_no_more_for_each_item_where_many_wait) {
   EXPECT_LT(processor_time_of_two_fetches(10'000), 20 * 5 * processor_time_of_two_fetches(500));
+}
+
+TEST_F(FetcherTest, a_backlog_of_small_spans_comes_in_prompt_answers) {
+  std::vector<api::FetchItem> items = make_partitions(30);
+  for (int flush = 0; flush < 50; ++flush) write_to_all(items);
+  testing::SteeredBroker& b = reader_whose_reads_take(30ms);
+  for (int fetches = 0; fetches < 10; ++fetches) {
+    const Fetched& got = begin_fetch(b, items);
+    ASSERT_TRUE(world_.run_while([&] { return !got; }, 2s));
+    for (std::size_t p = 0; p < items.size(); ++p)
+      items[p].offset.value += std::ssize(testing::values_of((*got)[p].records));
+  }
+  for (const api::FetchItem& item : items) EXPECT_EQ(item.offset, Offset(50));
+}
+
+TEST_F(FetcherTest, an_answer_does_not_chase_what_another_broker_commits_meanwhile) {
+  const std::vector<api::FetchItem> items = make_partitions(100);
+  write_to_all(items);
+  testing::SteeredBroker& b = reader_whose_reads_take(200ms);
+  world_.run_for(1s);
+  std::vector<const Fetched*> answers;
+  for (int flush = 0; flush < 10; ++flush) {
+    write_to_all(items);
+    answers.push_back(&begin_fetch(b, items));
+    world_.run_for(250ms);
+  }
+  world_.run_for(1s);
+  for (const Fetched* answer : answers) EXPECT_TRUE(answer->has_value());
 }
 
 }  // namespace

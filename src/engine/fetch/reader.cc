@@ -13,6 +13,8 @@ namespace {
 
 /// Spans that one read walks through; the list of them stays small beside their records.
 constexpr std::size_t kSpansPerReadMax = 8'192;
+/// How long one answer goes on loading regions one after the other.
+constexpr Duration kUnplannedLoadsTimeMax = 100ms;
 constexpr Duration kReplacementWaitMax = 5s;
 
 std::unexpected<Error> missing(const Error& not_found) {
@@ -180,9 +182,10 @@ rt::Task<Result<BytesChain>> Reader::read_once(const Range& range, Reading& read
       if (!append_batches(*present, range, out)) break;
       continue;
     }
+    const bool in_time = has_time(reading);
     const bool may_load = range.first_batch_always && out.empty()
                               ? reading.loads != Reading::Loads::none
-                              : reading.loads == Reading::Loads::any && !gate_.crowded();
+                              : reading.loads == Reading::Loads::any && !gate_.crowded() && in_time;
     if (!may_load) break;
     auto found = co_await load_unplanned(range.at, span);
     if (!found) {
@@ -194,6 +197,11 @@ rt::Task<Result<BytesChain>> Reader::read_once(const Range& range, Reading& read
     if (found->empty() || !append_batches(*found, range, out)) break;
   }
   co_return out;
+}
+
+bool Reader::has_time(Reading& reading) const {
+  if (!reading.slow_from) reading.slow_from = parts_.loop.now() + kUnplannedLoadsTimeMax;
+  return parts_.loop.now() < *reading.slow_from;
 }
 
 rt::Task<Result<SharedBytes>> Reader::load_unplanned(api::PartitionRef at, state::SpanInfo span) {

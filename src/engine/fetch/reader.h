@@ -6,8 +6,12 @@
 //
 // A load has its memory of the cache's budget before it begins. A reader waits for that once, in
 // `warm`, while it holds nothing; what finds no room later is left out of its answer.
+//
+// What `warm` did not bring is loaded one region after the other, and only for a moment. After that
+// an answer loads no more than its first batch, and the next fetch gets the rest side by side.
 #pragma once
 
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -39,6 +43,8 @@ class Reader {
     std::unordered_map<RegionKey, BytesChain, RegionKeyHash> regions;
     /// What the reads may still load: `first` is the region of an answer's first batch.
     enum class Loads : unsigned char { any, first, none } loads = Loads::any;
+    /// From this time on, `any` counts as `first`. The first load after `warm` sets it.
+    std::optional<MonoTime> slow_from;
   };
   /// Loads what `ranges` need and the cache lacks, side by side, up to `bytes_max` of them together
   /// and a quarter of the cache. Waits for memory until `deadline`. Failures are left to the reads.
@@ -46,7 +52,8 @@ class Reader {
   /// Reads whole batches, beginning with the one that holds `from`. The result is empty at the end
   /// of the partition, and if there is no memory to load them.
   rt::Task<Result<BytesChain>> read(Range range, Reading& reading);
-  /// Returns the stamped region of one span. Waits for memory; `unavailable` if none comes.
+  /// Returns the stamped region of one span. Waits for memory. Fails with `unavailable` if none
+  /// comes, or if the object is gone; the state then shows what has replaced it, if anything has.
   rt::Task<Result<BytesChain>> region(api::PartitionRef at, state::SpanInfo span);
 
   /// More loads are wanted than may be under way at once.
@@ -66,6 +73,8 @@ class Reader {
   rt::Task<void> warm_one(api::PartitionRef at, state::SpanInfo span, Cache::Room room,
                           Reading& reading);
   rt::Task<Result<BytesChain>> read_once(const Range& range, Reading& reading);
+  /// Tells whether there is still time for a load that `warm` did not plan.
+  bool has_time(Reading& reading) const;
   /// Loads a region that `warm` did not bring. The result is empty if memory is lacking.
   rt::Task<Result<SharedBytes>> load_unplanned(api::PartitionRef at, state::SpanInfo span);
 
