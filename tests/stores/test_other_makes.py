@@ -164,14 +164,15 @@ class OtherMakes(BentStoreCase):
         until(lambda: "stale_uploads_ended" in broker.log(), SECONDS_MAX, "the sweep")
         self.assertEqual(server.uploads, foreign)
 
-    def test_the_endpoint_may_stand_in_aws_endpoint(self):
+    def test_the_endpoint_may_stand_in_aws_endpoint_of_a_dotenv_file(self):
         server = MemoryS3()
         self.addClassCleanup(server.stop)
         store = S3Store(server, "")
         # Without a region a broker that overlooks the endpoint ends, instead of asking Amazon.
         store.url = "s3://weir/?proxy=none"
         unset = dict.fromkeys(["AWS_REGION", "AWS_DEFAULT_REGION", "AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3"], "")
-        store.environment = {**server.environment, **unset, "AWS_ENDPOINT": server.endpoint, "AWS_ALLOW_HTTP": "true"}
+        store.environment = {**server.environment, **unset}
+        (self.fleet.work / ".env").write_text(f'AWS_ENDPOINT="{server.endpoint}"\nAWS_ALLOW_HTTP="true"\n')
         self.fleet.broker(store)
         self.assertIn("probe/passed", server.objects)
 

@@ -13,4 +13,6 @@ while [ $# -gt 0 ]; do
 done
 deps packages-test
 [ ${#names[@]} -gt 0 ] || mapfile -t names < <(suites_names "$all")
+# Debian's default for users, so that a leak of descriptors shows wherever the tests run.
+ulimit -Sn 1024
 WEIR_FILTER=$filter suites_run "${names[@]}"
