@@ -95,7 +95,8 @@ constexpr OptionSpec kOptions[] = {
      .help = "For people, or one JSON value for programs.",
      .fallback = "text",
      .choices = "text|json",
-     .from_environment = true},
+     .from_environment = true,
+     .letter = 'o'},
     {.name = "json", .kind = OptionKind::flag, .help = "Short for --output json."},
 };
 

@@ -84,7 +84,7 @@ class Explainer {
           "damaged, and kept until " + std::to_string(kSnapshotsKept) + " newer ones exist");
     } else {
       say(out, Fate::kept, "kept",
-          "kept: one of the newest " + std::to_string(kSnapshotsKept) +
+          "one of the newest " + std::to_string(kSnapshotsKept) +
               ", from which brokers start and up to which the log may be truncated");
     }
   }
@@ -104,7 +104,7 @@ class Explainer {
     } else if (oldest_inline && position >= *oldest_inline) {
       why += "; the entry " + at(*oldest_inline) + " below it holds records that spans name";
     }
-    say(out, Fate::kept, "log", "kept: " + why);
+    say(out, Fate::kept, "log", why);
   }
 
   const LogWalk& walk_;
