@@ -122,7 +122,7 @@ constexpr OptionSpec kOptions[] = {
     {.name = "log-grace",
      .value_name = "DURATION|none",
      .help = "How long log entries stay after they are no longer needed, a minute at least; with "
-             "none this broker trusts no clock when it reads the log.",
+             "none this broker trusts no clock when it reads the log. A directory needs no grace.",
      .fallback = "1h",
      .from_environment = true},
     {.name = "start-timeout",

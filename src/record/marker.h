@@ -1,8 +1,8 @@
 // Control batches: the markers that end a transaction (KIP-98).
 //
-// A marker takes one offset. weir keeps it as state and writes it as a control batch when somebody
-// reads; consumers take commit or abort from it. Key: int16 version, int16 type; value: int16
-// version, int32 coordinator epoch.
+// A marker takes one offset, and consumers take commit or abort from it. Key: int16 version, int16
+// type; value: int16 version, int32 coordinator epoch. The broker does not serve transactions, so
+// it writes no markers; merging and compaction already handle them.
 //
 // Tests: golden_test.cc.
 #pragma once

@@ -1,4 +1,4 @@
-"""`--memory` holds for the whole process, whatever clients ask: the kernel's high-water mark is the judge."""
+"""The process stays within `--memory` and the extras of docs/adr/0005: the kernel's high-water mark is the judge."""
 import concurrent.futures
 import contextlib
 import gzip
