@@ -189,6 +189,17 @@ TEST_F(AuditTest, finds_a_segment_exchanged_for_another) {
   EXPECT_TRUE(named);
 }
 
+TEST_F(AuditTest, refuses_a_footer_of_other_times_as_a_fetch_does) {
+  const std::string name = names(ObjectKind::segment).front();
+  UsedObject used = references_.segments[name];
+  ++used.spans.front().max_timestamp_ms;
+  Findings findings;
+  CheckCounts counts;
+  check_segment(name, read(name), {state::State(), &used}, findings, counts);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].kind, FindingKind::span_without_region);
+}
+
 TEST_F(AuditTest, finds_a_missing_segment) {
   std::string name = names(ObjectKind::segment).front();
   remove(name);

@@ -136,7 +136,7 @@ void SegmentCheck::check_region_bytes(const SegmentRegion& region) {
 
 void SegmentCheck::check_span(const SpanUse& span, const SegmentRegion* region) {
   bool same = region && region->at == span.at && region->stored_bytes == span.bytes &&
-              region->records == span.records;
+              region->records == span.records && region->max_timestamp_ms == span.max_timestamp_ms;
   if (same && (!region->final_region || region->final_region->base == span.base)) return;
   std::string where =
       describe(expected_.state, span.at) + ", " + byte_range(span.first_byte, span.bytes);
