@@ -39,9 +39,10 @@ class FullDiskCase(BrokerCase):
         lines = "".join(base64.b64encode(self.random.randbytes(6000)).decode() + "\n" for _ in range(100))
 
         def refused():
-            said = broker.weir("produce", "big", "--timeout", "2s", text=lines, check=False)
-            self.assertGreater(shutil.disk_usage(self.from_outside).free, DISK_BYTES // 64)
-            return "is full" in said and "error disk_full" in broker.log()
+            """A refusal or two may come earlier: a broker takes only a share of the room between two looks at it."""
+            self.refusal = broker.weir("produce", "big", "--timeout", "2s", text=lines, check=False)
+            self.free_when_full = shutil.disk_usage(self.from_outside).free
+            return self.refusal and not broker.page("/readyz").startswith("200")
 
         until(refused, FREEING_SECONDS_MAX, "a full disk")
         self.assertGreater(shutil.disk_usage(self.from_outside).used, DISK_BYTES // 2)
@@ -53,12 +54,18 @@ class FullDiskCase(BrokerCase):
         self.assertEqual(broker.weir("consume", "kept"), "before\nafter\n")
         self.assertEqual(broker.end(), 0)
 
+    def check_it_was_refused_in_time(self, log):
+        self.assertGreater(self.free_when_full, DISK_BYTES // 64)
+        self.assertIn("is full", self.refusal)
+        self.assertIn("error disk_full", log)
+
 
 class FullOfLog(FullDiskCase):
     def test_deleting_a_topic_frees_it(self):
         broker = self.start()
         self.fill(broker)
         self.check_deleting_frees(broker)
+        self.check_it_was_refused_in_time(broker.log())
 
 
 class FullOfSegments(FullDiskCase):
@@ -66,6 +73,7 @@ class FullOfSegments(FullDiskCase):
         broker = self.start("--inline-bytes", "0", "--drain-timeout", "1h")
         self.fill(broker)
         self.assertEqual(broker.end(), 0)
+        self.check_it_was_refused_in_time(broker.log())
         broker = self.start().until_readyz("503 cannot commit")
         self.assertIn("disk", broker.page("/readyz"))
         self.assertIn("\nweir_disk_room_bytes 0\n", broker.page("/metrics"))

@@ -1,4 +1,5 @@
 """What an operator asks of a cluster: sizes, lag, settings, features, and a way past lost records."""
+import by_hand
 from commands import Commands, json_lines, numbered, run
 from harness.case import BrokerCase, SharedBrokerCase
 from harness.stores import DirectoryStore
@@ -43,7 +44,7 @@ class Operator(Commands, SharedBrokerCase):
     def test_deleted_records_are_no_lag_and_do_not_stop_the_group(self):
         topic = self.filled(1010)
         self.commit(topic, 400)
-        self.weir("topic", "trim", topic, "--before", "1000")
+        by_hand.delete_records(self.broker, topic, before=1000)
         self.assertEqual(self.rows("group", "lag", topic)[0]["lag"], 10)
         out, said = self.weir("consume", topic, "--group", topic)
         self.assertEqual(out.split(), [str(n) for n in range(1000, 1010)])
