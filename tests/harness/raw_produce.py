@@ -1,4 +1,5 @@
 """Produce requests written by hand, for batches whose header a test has to choose."""
+import gzip
 import struct
 
 from harness.raw import text
@@ -30,13 +31,14 @@ def _sized(data):
     return _varint(len(data)) + data
 
 
-def batch(pairs, first_ms, max_ms=None, producer=-1, sequence=-1):
+def batch(pairs, first_ms, max_ms=None, producer=-1, sequence=-1, zipped=False):
     """A batch of (key, value) pairs, a millisecond apart. `max_ms` is what its header says, if not the truth."""
     last = len(pairs) - 1
-    checked = struct.pack(">hiqqqhii", 0, last, first_ms, first_ms + last if max_ms is None else max_ms,
+    checked = struct.pack(">hiqqqhii", zipped, last, first_ms, first_ms + last if max_ms is None else max_ms,
                           producer, min(producer, 0), sequence, len(pairs))
-    for index, (key, value) in enumerate(pairs):
-        checked += _sized(b"\0" + _varint(index) * 2 + _sized(key) + _sized(value) + b"\0")
+    records = b"".join(_sized(b"\0" + _varint(index) * 2 + _sized(key) + _sized(value) + b"\0")
+                       for index, (key, value) in enumerate(pairs))
+    checked += gzip.compress(records) if zipped else records
     return struct.pack(">qiibI", 0, len(checked) + 9, -1, 2, _crc32c(checked)) + checked
 
 
