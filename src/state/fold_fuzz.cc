@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "state/fold_fuzz_for_test.h"
 #include "state/limits.h"
 #include "state/testing/fix_checksums.h"
 #include "state/testing/log_builder.h"
@@ -16,29 +17,6 @@ namespace {
 
 using testing::broker_id;
 using testing::Cluster;
-using testing::plain_span;
-using testing::run_of;
-using testing::run_span;
-
-void prepare(Cluster& cluster) {
-  TopicId topic = cluster.add_topic("t", 3);
-  cluster.append({plain_span(topic, 0, 3), run_span(topic, 1, 2, run_of(1, 0, 0))});
-  cluster.add_broker(2);
-}
-
-/// Cuts the input into commands: a byte of type, two of length, the body.
-std::vector<EncodedCommand> commands_of(Bytes input) {
-  std::vector<EncodedCommand> commands;
-  while (input.size() >= 3 && commands.size() < 100) {
-    auto type = std::to_integer<std::uint16_t>(input[0]);
-    std::size_t size =
-        std::to_integer<std::size_t>(input[1]) | std::to_integer<std::size_t>(input[2]) << 8;
-    size = std::min(size, input.size() - 3);
-    commands.push_back({type, SharedBytes::copy_of(input.subspan(3, size))});
-    input = input.subspan(3 + size);
-  }
-  return commands;
-}
 
 void ensure_it_loads(State& state) {
   if (state.level().value > api::kFeatureLevelNewest) return;
