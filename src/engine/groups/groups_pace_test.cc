@@ -94,7 +94,38 @@ TEST_F(ClassicPace, ten_members_rebalance_in_less_than_two_seconds_on_a_slow_sto
   RecordProperty("rebalance_ms", static_cast<int>(took / 1ms));
 }
 
-class ConsumerPace : public SlowStore<testing::ConsumerGroupsFixture> {};
+class ConsumerPace : public SlowStore<testing::ConsumerGroupsFixture> {
+ protected:
+  static rt::Task<void> join_once(EngineNode& e, api::ConsumerHeartbeat request, MonoTime until) {
+    co_await e->consumer_groups().heartbeat(std::move(request), until);
+  }
+  /// Lets members that read another topic join so often that every entry holds a join.
+  rt::Task<void> keep_joining(EngineNode& e, rt::Loop& loop, MonoTime until) {
+    for (int i = 0; loop.now() < until; ++i) {
+      api::ConsumerHeartbeat request = heartbeat_of({.id = "m" + std::to_string(i)});
+      request.topics = {{"other"}};
+      node("a").spawn(join_once(e, std::move(request), until));
+      co_await rt::sleep_for(loop, kWrite * 2 / 3);
+    }
+  }
+};
+
+TEST_F(ConsumerPace, members_get_their_partitions_while_others_keep_coming) {
+  EngineNode& a = start_slow("a");
+  create_topic("a", a, "t", 4);
+  Member old{.id = "old"};
+  converge("a", a, {&old});
+  const MonoTime begun = world_.now();
+  node("a").spawn(keep_joining(a, node("a").loop(), node("a").loop().now() + 20s));
+  world_.run_for(1s);
+  ASSERT_TRUE(leave("a", a, "old").ok());
+  Member heir{.id = "heir"};
+  while (heir.owned.empty() && world_.now() - begun < 4s)
+    ASSERT_EQ(beat("a", a, heir), api::Refusal::none);
+  EXPECT_EQ(heir.owned.size(), 4u);
+  EXPECT_LT(world_.now() - begun, 4s);
+  world_.run_for(30s);
+}
 
 TEST_F(ConsumerPace, a_join_among_ten_settles_in_less_than_two_seconds_on_a_slow_store) {
   EngineNode& a = start_slow("a");

@@ -71,23 +71,24 @@ rt::Task<void> Rebalancer::assign(std::string id) {
       work.checked = version;
       break;
     }
-    std::vector<std::string> advanced = std::exchange(work.waiting, {});
-    command->advance = advanced;
+    work.named = std::exchange(work.waiting, {});
+    command->advance.assign(work.named.begin(), work.named.end());
     auto outcome = co_await parts_.proposer.propose(make_perishable(*command),
                                                     parts_.loop.now() + kProposeWait);
     if (!outcome && outcome.error().is(ErrorCode::too_large)) {
       works_.at(id).too_large = {command->group_epoch, version};
       parts_.logger.error("group_not_assigned", {{"group", id}, {"error", kAssignmentTooLarge}});
     }
+    std::set<std::string> named = std::exchange(works_.at(id).named, {});
     if (!outcome) break;
     if (outcome->refusal != api::Refusal::none) {
       // Others were faster, or the group has changed: look again.
-      std::vector<std::string>& waiting = works_.at(id).waiting;
-      waiting.insert(waiting.end(), advanced.begin(), advanced.end());
+      works_.at(id).waiting.merge(named);
       continue;
     }
     works_.at(id).last_assigned = parts_.loop.now();
     works_.at(id).checked = version;
+    changed_.notify_all();
   }
   works_.at(id).assigning = false;
   works_.at(id).waiting.clear();
@@ -97,22 +98,23 @@ rt::Task<void> Rebalancer::assign(std::string id) {
 rt::Task<bool> Rebalancer::assign_and_wait(std::string id, std::string member, Advance advance,
                                            MonoTime deadline) {
   const bool queued = advance == Advance::with_assignment;
-  if (queued) work_of(id).waiting.push_back(member);
+  if (queued) work_of(id).waiting.insert(member);
   start_assigning(id, work_of(id));
   MonoTime enough = std::min(deadline, parts_.loop.now() + kAssignWaitMax);
   while (!stopping_) {
     const state::ConsumerGroup* group = parts_.consumer_group(id);
     auto work = works_.find(id);
     if (group == nullptr || work == works_.end()) co_return true;
-    std::vector<std::string>& waiting = work->second.waiting;
-    auto place = std::ranges::find(waiting, member);
     // Once a command names the member, only the command's fate says at which epoch it is.
-    bool named = queued && place == waiting.end();
+    bool named = queued && work->second.named.contains(member);
+    // It has been moved, and does not wait for what others have made due since.
+    if (queued && !named && !work->second.waiting.contains(member)) co_return true;
     bool ready = group->epoch() == group->target_epoch() && work->second.checked == topics_version_;
     bool over =
         ready || !work->second.assigning || parts_.loop.now() >= (named ? deadline : enough);
     if (over) {
-      if (place != waiting.end()) waiting.erase(place);
+      work->second.waiting.erase(member);
+      work->second.named.erase(member);
       co_return ready || !work->second.assigning || !named;
     }
     co_await changed_.wait_until(named ? deadline : enough);

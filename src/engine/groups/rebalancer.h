@@ -10,10 +10,10 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
-#include <vector>
 
 #include "api/consumer_groups.h"
 #include "engine/groups/group_parts.h"
@@ -68,7 +68,9 @@ class Rebalancer {
     bool downgrading = false;
     MonoTime last_assigned{};
     /// The next assignment moves these members on; their heartbeats wait for it.
-    std::vector<std::string> waiting;
+    std::set<std::string> waiting;
+    /// These wait, too, and the assignment that is on its way to the log names them.
+    std::set<std::string> named;
     /// Maps a member to the epoch and time at which it was first asked to give something up.
     std::unordered_map<std::string, std::pair<std::int32_t, MonoTime>> late;
   };

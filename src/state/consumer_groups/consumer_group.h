@@ -2,7 +2,7 @@
 //
 // The group epoch counts what calls for a new assignment: members, subscriptions, topics. The
 // target epoch is the group epoch that the newest target was computed for; a proposer computes it
-// and the fold takes it only while the group epoch is still the same. Members move towards their
+// and the fold takes it only while no other has come in between. Members move towards their
 // target one by one (reconcile.h).
 //
 // Invariants: no partition is held by two members; an instance id names one member; the target

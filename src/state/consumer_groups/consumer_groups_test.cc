@@ -5,6 +5,7 @@
 #include "state/commands/create_partitions.h"
 #include "state/consumer_groups/group_for_test.h"
 #include "state/limits.h"
+#include "state/testing/group_rig.h"
 
 namespace weir::state {
 namespace {
@@ -307,6 +308,37 @@ TEST(ConsumerGroups, absurd_heartbeats_are_malformed) {
   bad = TestGroup::joining("a", {std::string(api::kTopicNameBytesMax + 1, 't')});
   EXPECT_EQ(test.beat(bad), api::Refusal::malformed);
   EXPECT_EQ(test.cluster.state().groups().count(), 0u);
+}
+
+TEST(ConsumerGroups, from_level_2_a_join_does_not_defeat_an_assignment) {
+  for (const FeatureLevel level : {testing::kLevel, kLevel2}) {
+    TestGroup test(4, level);
+    test.join("a");
+    test.join("gone");
+    auto command = test.assignment({{"a", {0, 1}}, {"gone", {2, 3}}});
+    command.advance = {"a", "gone"};
+    test.leave("gone");
+    test.join("b");
+    if (level < kLevel2) {
+      EXPECT_EQ(test.send(command).refusal, api::Refusal::guard_mismatch);
+      continue;
+    }
+    ASSERT_EQ(test.send(command).refusal, api::Refusal::none);
+    EXPECT_EQ(test.assigned("a"), (Partitions{0, 1}));
+    EXPECT_EQ(test.group().target_epoch(), command.group_epoch);
+    EXPECT_EQ(test.group().state(), ConsumerGroupState::assigning) << "another one is due";
+    EXPECT_EQ(test.send(command).refusal, api::Refusal::guard_mismatch);
+  }
+}
+
+TEST(ConsumerGroups, an_assignment_does_not_follow_a_newer_one) {
+  TestGroup test(4, kLevel2);
+  test.join("a");
+  const auto older = test.assignment({{"a", {0, 1, 2, 3}}});
+  test.join("b");
+  ASSERT_EQ(test.assign({{"a", {0, 1}}, {"b", {2, 3}}}), api::Refusal::none);
+  test.join("c");
+  EXPECT_EQ(test.send(older).refusal, api::Refusal::guard_mismatch);
 }
 
 }  // namespace

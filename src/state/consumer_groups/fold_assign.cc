@@ -26,8 +26,17 @@ bool well_formed(const Command& command) {
   });
 }
 
-/// Refuses an assignment that was not computed from the group as it is now.
-api::Refusal check_guards(const ConsumerGroup& group, const Command& command) {
+/// Whether the group has changed since the assignment was computed, but has no newer one. Taking it
+/// is safe: targets hand nothing over by themselves, and the next assignment stays due.
+bool is_overtaken(const ConsumerGroup& group, const Command& command) {
+  return !command.bump && command.target_epoch == group.target_epoch() &&
+         command.target_epoch < command.group_epoch && command.group_epoch < group.epoch();
+}
+
+/// Refuses an assignment that was not computed from the group as it is now. From level 2 an
+/// overtaken one passes, or a group with a join or leave in every entry would never get any.
+api::Refusal check_guards(const ConsumerGroup& group, const Command& command, FeatureLevel level) {
+  if (level >= kLevel2 && is_overtaken(group, command)) return api::Refusal::none;
   if (group.epoch() != command.group_epoch || group.target_epoch() != command.target_epoch)
     return api::Refusal::guard_mismatch;
   if (group.epoch() == group.target_epoch() && !command.bump) return api::Refusal::guard_mismatch;
@@ -66,7 +75,7 @@ ConsumerGroup::Regexes regexes_of(const ConsumerGroup& group, const Command& com
 
 void take_targets(ConsumerGroup& group, const Command& command) {
   if (command.bump) ENSURE(group.bump_epoch());
-  group.set_target_epoch(group.epoch());
+  group.set_target_epoch(command.bump ? group.epoch() : command.group_epoch);
   group.set_metadata_hash(static_cast<std::uint64_t>(command.metadata_hash));
   if (command.regexes) group.set_regexes(regexes_of(group, command));
   for (const auto& target : command.targets) group.set_target(target.member_id, list_of(target));
@@ -80,7 +89,7 @@ void fold(FoldContext& context, const Command& command, Verdict& verdict) {
   Slot slot = groups.find_slot(command.group_id);
   if (slot == kNoSlot || groups.group(slot)->kind != api::GroupKind::consumer)
     return verdict.refuse(api::Refusal::group_not_found);
-  api::Refusal refusal = check_guards(*groups.group(slot).consumer(), command);
+  api::Refusal refusal = check_guards(*groups.group(slot).consumer(), command, context.level);
   if (refusal != api::Refusal::none) return verdict.refuse(refusal);
   groups.edit_consumer(context.ledger(), slot,
                        [&](ConsumerGroup& group) { take_targets(group, command); });

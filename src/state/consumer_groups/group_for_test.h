@@ -26,7 +26,9 @@ class TestGroup {
   static constexpr const char* kId = "g";
   static constexpr const char* kTopic = "t";
 
-  explicit TestGroup(std::int32_t partitions = 4) { cluster.add_topic(kTopic, partitions); }
+  explicit TestGroup(std::int32_t partitions = 4, FeatureLevel level = kLevel) : cluster(level) {
+    cluster.add_topic(kTopic, partitions);
+  }
 
   /// Builds a heartbeat that only identifies its member.
   static Heartbeat plain(std::string member, std::int32_t epoch) {

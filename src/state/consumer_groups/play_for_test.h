@@ -12,7 +12,8 @@ inline constexpr std::int32_t kPartitions = 12;
 
 class Play {
  public:
-  explicit Play(std::uint32_t seed) : random_(seed) {}
+  explicit Play(std::uint32_t seed, FeatureLevel level = kLevel)
+      : random_(seed), test_(kPartitions, level) {}
 
   void step() {
     std::string id(1, static_cast<char>('a' + random_() % 6));
@@ -65,7 +66,7 @@ class Play {
   }
 
   std::mt19937 random_;
-  TestGroup test_{kPartitions};
+  TestGroup test_;
 };
 
 }  // namespace weir::state::testing

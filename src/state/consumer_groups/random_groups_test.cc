@@ -44,7 +44,7 @@ TEST(RandomGroups, the_checker_sees_a_shared_partition) {
 TEST(RandomGroups, no_partition_ever_has_two_holders) {
   std::uint32_t seed = std::random_device()();
   SCOPED_TRACE("seed " + std::to_string(seed));
-  Play play(seed);
+  Play play(seed, seed % 2 == 0 ? testing::kLevel : kLevel2);
   for (int i = 0; i < 3'000; ++i) {
     play.step();
     const Group* group = play.test().cluster.state().groups().find("g");
@@ -68,7 +68,7 @@ TEST(RandomGroups, no_partition_ever_has_two_holders) {
 TEST(RandomGroups, converge_once_members_do_as_they_are_told) {
   std::uint32_t seed = std::random_device()();
   SCOPED_TRACE("seed " + std::to_string(seed));
-  Play play(seed);
+  Play play(seed, seed % 2 == 0 ? testing::kLevel : kLevel2);
   for (int i = 0; i < 500; ++i) play.step();
   TestGroup& test = play.test();
   test.join("z");
