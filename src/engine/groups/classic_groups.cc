@@ -186,6 +186,8 @@ rt::Task<api::JoinAnswer> ClassicGroups::join_and_wait(api::JoinRequest request,
   if (is_consumer_group(request.group))
     co_return co_await mixed_.finish_join(std::move(request), member, deadline);
 
+  // The metadata keeps the request's frame, whose memory the other joins need to be read at all.
+  request.protocols.clear();
   Parking parking(*this, request.group, member, deadline, cancelled);
   while (!try_answer_join(request, member, generation, answer)) {
     if (co_await wait(parking)) continue;
@@ -244,6 +246,7 @@ rt::Task<api::SyncAnswer> ClassicGroups::sync(api::SyncRequest request, MonoTime
   if (!answer.ok()) co_return answer;
   if (is_consumer_group(request.from.group))
     co_return mixed_.finish_sync(request.from.group, request.from.member);
+  command.assignments.clear();
   Parking parking(*this, request.from.group, request.from.member, deadline, cancelled);
   while (!try_answer_sync(request.from, answer)) {
     if (co_await wait(parking)) continue;

@@ -1,6 +1,7 @@
 // Groups of the classic protocol on one and on several brokers:
 #include <gtest/gtest.h>
 
+#include "base/memory_pool.h"
 #include "engine/testing/groups_fixture.h"
 
 namespace weir::engine {
@@ -35,6 +36,20 @@ TEST_F(GroupsTest, a_group_forms_and_its_leader_assigns) {
   ASSERT_TRUE(world_.run_while([&] { return !follower; }, 1s));
   EXPECT_EQ(as_text(follower->assignment.view()), "for m2");
   EXPECT_EQ(beat("a", a, "m1", 1), api::Refusal::none);
+}
+
+TEST_F(GroupsTest, a_join_that_waits_keeps_no_memory_of_its_request) {
+  EngineNode& a = start("a");
+  MemoryPool frames("frames", 1 << 20);
+  api::JoinRequest request = join_of("m");
+  request.initial_delay_ms = 3'000;
+  request.protocols[0].metadata = SharedBytes::copy_of(as_bytes(std::string(100'000, 'm')));
+  request.protocols[0].metadata.move_to(frames);
+  auto& answer = join_later("a", a, std::move(request));
+  ASSERT_FALSE(answer.has_value());
+  EXPECT_EQ(frames.used(), 0u) << "the joins that it waits for need that memory to be read";
+  ASSERT_TRUE(world_.run_while([&] { return !answer; }, 10s));
+  EXPECT_EQ(answer->members.at(0).metadata.size(), 100'000u);
 }
 
 TEST_F(GroupsTest, the_initial_delay_is_extended_while_members_come) {

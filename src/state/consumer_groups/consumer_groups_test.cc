@@ -341,5 +341,18 @@ TEST(ConsumerGroups, an_assignment_does_not_follow_a_newer_one) {
   EXPECT_EQ(test.send(older).refusal, api::Refusal::guard_mismatch);
 }
 
+TEST(ConsumerGroups, a_classic_member_does_not_keep_the_entry_of_its_join_in_memory) {
+  using std::string_view_literals::operator""sv;
+  TestGroup test;
+  test.join("a");
+  // Version 0, the topic "t", no user data.
+  const std::string subscription("\0\0\0\0\0\1\0\1t\0\0\0\0"sv);
+  ASSERT_EQ(test.send(testing::GroupRig().join_command("b", subscription)).refusal,
+            api::Refusal::none);
+  const Bytes entry = test.cluster.entries().back().view();
+  const std::byte* kept = test.member("b").classic->offers.at(0).metadata.view().data();
+  EXPECT_TRUE(std::less()(kept, &entry.front()) || std::less()(&entry.back(), kept));
+}
+
 }  // namespace
 }  // namespace weir::state

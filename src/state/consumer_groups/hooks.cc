@@ -103,8 +103,9 @@ void join_consumer_group(FoldContext& context, Slot slot, const command::JoinGro
       parse_subscription(command.protocols.front().metadata);
   if (!is_subscription(subscription)) return verdict.refuse(api::Refusal::inconsistent_protocol);
   ClassicMemberPart classic;
+  // A slice would keep the whole entry in memory.
   for (const auto& protocol : command.protocols)
-    classic.offers.push_back({protocol.name, protocol.metadata});
+    classic.offers.push_back({protocol.name, SharedBytes::copy_of(protocol.metadata.view())});
   HeartbeatEffect effect = effect_of_heartbeat(group, heartbeat_of(context, command, *subscription),
                                                &classic, topic_names(context.tables));
   if (effect.refusal == api::Refusal::none && !fits(context, group, effect))
