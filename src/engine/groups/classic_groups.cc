@@ -154,7 +154,7 @@ rt::Task<api::JoinAnswer> ClassicGroups::join(api::JoinRequest request, MonoTime
     answer.failure = stopping();
   }
   // Its client does not learn the id and comes again under another. This lands behind the join.
-  if (answer.failure || answer.refusal == api::Refusal::rebalance_in_progress)
+  if (needs_leave(answer.failure) || answer.refusal == api::Refusal::rebalance_in_progress)
     parts_.proposer.submit(make_proposal(leave), nullptr);
   co_return answer;
 }

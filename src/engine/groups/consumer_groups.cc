@@ -120,7 +120,7 @@ rt::Task<api::ConsumerHeartbeatAnswer> ConsumerGroups::heartbeat(api::ConsumerHe
   leave.members.push_back({.member_id = request.member, .instance_id = request.instance});
   api::ConsumerHeartbeatAnswer out = co_await serve(std::move(request), deadline);
   // Its client will not come again under this id. This lands behind the join.
-  if (out.failure && (drawn || out.failure->is(ErrorCode::too_large)))
+  if (needs_leave(out.failure) && (drawn || out.failure->is(ErrorCode::too_large)))
     parts_.proposer.submit(make_proposal(leave), nullptr);
   co_return out;
 }

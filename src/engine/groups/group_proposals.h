@@ -3,6 +3,8 @@
 // Tests: groups_faults_test.cc, groups_outage_test.cc.
 #pragma once
 
+#include <optional>
+
 #include "api/groups.h"
 #include "engine/log/proposer.h"
 #include "state/commands/join_group.h"
@@ -18,6 +20,12 @@ Proposal make_perishable(const Command& command) {
   proposal.dies_at_deadline = true;
   proposal.dies_with_incarnation = true;
   return proposal;
+}
+
+/// Whether a join that ended so may have left a member behind. One that a full disk refused has
+/// not, and a leave for each of its retries would wait ahead of the deletion that would make room.
+inline bool needs_leave(const std::optional<Error>& failure) {
+  return failure && !failure->is(ErrorCode::out_of_space);
 }
 
 state::command::JoinGroup join_command(const api::JoinRequest& request);

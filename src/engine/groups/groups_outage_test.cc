@@ -188,5 +188,17 @@ TEST_F(GroupOutageTest, a_consumer_is_not_fenced_for_the_epoch_of_a_late_assignm
   EXPECT_EQ(partitions_after_late_assignment("other"), 6u);
 }
 
+TEST_F(GroupOutageTest, joins_that_a_full_disk_refused_do_not_hold_up_a_deletion) {
+  testing::SteeredBroker& b = steered("b");
+  const TopicId topic = create_topic("b", b.engine, "u");
+  world_.run_for(1s);
+  b.log.local = true;
+  b.log.bytes_max = 0;
+  for (std::size_t i = 0; i < 40; ++i)
+    ASSERT_TRUE(join("b", b.engine, join_as(testing::noise(64 + i))).failure);
+  b.log.bytes_max = 1'000;
+  EXPECT_TRUE(get(node("b"), b->delete_topics({topic}, soon("b"))).front().ok());
+}
+
 }  // namespace
 }  // namespace weir::engine
