@@ -71,7 +71,7 @@ void OffsetExpiry::on_changed(const state::ChangedGroups& changed) {
     const state::Group* group = table.find(id);
     if (group != nullptr && group->consumer() != nullptr && group->empty())
       emptied_.insert_or_assign(id, at);
-    else
+    else if (group == nullptr || !group->empty())
       emptied_.erase(id);
   }
 }
@@ -108,7 +108,9 @@ bool OffsetExpiry::is_long_empty(const state::Group& group) const {
 std::vector<OffsetExpiry::Old> OffsetExpiry::old_offsets(const state::Group& group) const {
   const state::State& state = parts_.follower.state();
   const bool has_members = !group.empty();
-  const bool simple = group.consumer() == nullptr && group->protocol_type.empty();
+  // A consumer group that a classic join has converted has no protocol type either.
+  const bool simple =
+      group.consumer() == nullptr && group->protocol_type.empty() && group->generation == 0;
   if (!has_members && !simple && !is_long_empty(group)) return {};
   if (has_members && !subscriptions_are_known(state.groups(), group)) return {};
   std::set<std::string, std::less<>> read;

@@ -135,5 +135,20 @@ TEST_F(OffsetExpiryTest, offsets_stay_while_an_expression_is_not_resolved) {
   EXPECT_EQ(offsets_after(30s, a), 1u);
 }
 
+TEST_F(OffsetExpiryTest, offsets_stay_when_a_classic_join_follows_the_last_consumer_and_fails) {
+  retention_ = 1min;
+  EngineNode& a = found();
+  commit_at(a);
+  api::ConsumerHeartbeat request{.group = "g", .member = "m", .epoch = 0};
+  request.topics = {{"t"}};
+  request.settings.session_timeout_ms = 600'000;
+  ASSERT_TRUE(get(node("a"), a->consumer_groups().heartbeat(request, soon("a"))).ok());
+  ASSERT_EQ(offsets_after(2min, a), 1u);
+  get(node("a"), a->consumer_groups().leave({.group = "g", .member = "m"}, false, {}, soon("a")));
+  ASSERT_EQ(join("a", a, testing::join_of("new", "gone")).refusal, api::Refusal::unknown_member);
+  EXPECT_EQ(offsets_after(30s, a), 1u);
+  EXPECT_EQ(offsets_after(2min, a), 0u);
+}
+
 }  // namespace
 }  // namespace weir::engine
