@@ -52,6 +52,19 @@ TEST_F(GroupsTest, a_join_that_waits_keeps_no_memory_of_its_request) {
   EXPECT_EQ(answer->members.at(0).metadata.size(), 100'000u);
 }
 
+TEST_F(GroupsTest, a_client_that_never_uses_its_id_does_not_disturb_a_stable_group) {
+  EngineNode& a = start("a");
+  join_and_sync("a", a, "m");
+  api::JoinRequest request = join_of("passer");
+  request.require_known_member = true;
+  ASSERT_TRUE(join("a", a, request).member_id_required);
+  for (int i = 0; i < 5; ++i) {
+    world_.run_for(2s);
+    ASSERT_EQ(beat("a", a, "m", 1), api::Refusal::none);
+  }
+  EXPECT_EQ(group(a)->members.size(), 1u);
+}
+
 TEST_F(GroupsTest, the_initial_delay_is_extended_while_members_come) {
   EngineNode& a = start("a");
   const auto with_delay = [](const std::string& member) {

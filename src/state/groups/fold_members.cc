@@ -42,8 +42,13 @@ api::Refusal expire(FoldContext& context, const command::ExpireMembers::SilentMe
   const Slot member = groups.find_member(group, silent.member_id);
   if (member == kNoSlot) return api::Refusal::not_found;
   if (groups.member(member).last_sign() != sign) return api::Refusal::guard_mismatch;
+  const bool pending = groups.member(member).pending();
   drop_member(context, member);
-  rebalance_after_removal(context, group);
+  // A client that never used its id has no partitions, but a rebalance may have waited for it.
+  if (pending && context.level >= kLevel2)
+    maybe_complete_join(context, group);
+  else
+    rebalance_after_removal(context, group);
   return api::Refusal::none;
 }
 
