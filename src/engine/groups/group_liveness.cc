@@ -238,7 +238,8 @@ rt::Task<void> GroupLiveness::vouch_and_expire() {
 rt::Task<void> GroupLiveness::expire_silent(std::vector<std::string> groups) {
   parts_.clock.advance();
   std::vector<Suspect> silent;
-  for (const std::string& id : groups) {
+  // A request may name one large group very many times.
+  for (const std::string& id : std::set<std::string>(groups.begin(), groups.end())) {
     const auto at = groups_.find(id);
     if (at == groups_.end()) continue;
     const bool preferred = is_preferred(parts_.follower.state(), parts_.proposer.incarnation(), id);

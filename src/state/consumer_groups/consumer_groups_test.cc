@@ -341,6 +341,16 @@ TEST(ConsumerGroups, an_assignment_does_not_follow_a_newer_one) {
   EXPECT_EQ(test.send(older).refusal, api::Refusal::guard_mismatch);
 }
 
+TEST(ConsumerGroups, a_sign_of_life_does_not_make_the_engine_look_at_all_members) {
+  TestGroup test;
+  test.join("a");
+  test.cluster.state().take_changed_groups();
+  ASSERT_EQ(test.beat(TestGroup::joining("a")), api::Refusal::none);
+  const ChangedGroups changed = test.cluster.state().take_changed_groups();
+  EXPECT_TRUE(changed.groups.empty());
+  EXPECT_EQ(changed.signs.size(), 1u);
+}
+
 TEST(ConsumerGroups, a_classic_member_does_not_keep_the_entry_of_its_join_in_memory) {
   using std::string_view_literals::operator""sv;
   TestGroup test;

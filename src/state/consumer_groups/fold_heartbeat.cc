@@ -140,8 +140,10 @@ void drop_consumer(FoldContext& context, Slot slot, const std::string& id) {
 
 void set_consumer_last_sign(FoldContext& context, Slot slot, std::string_view id) {
   std::string member(id);
-  context.tables.groups.edit_consumer(context.ledger(), slot, [&](ConsumerGroup& group) {
-    group.vouch(member, context.position());
+  // `edit_consumer` would list the group as changed, and every broker would go through all its
+  // members after each commit. A sign changes no size and no index.
+  context.ledger().edit(context.tables.groups.group(slot), [&](Group& group, EditKey key) {
+    group.change_consumer(key).vouch(member, context.position());
   });
   context.ledger().note_sign(context.tables.groups.group(slot)->id, member);
 }

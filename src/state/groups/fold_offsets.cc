@@ -129,11 +129,12 @@ void fold(FoldContext& context, const command::DeleteOffsets& command, Verdict& 
       classic ? topics_read(tables.groups, unit) : std::set<std::string, std::less<>>();
   for (const auto& topic : command.topics) {
     const Topic* info = tables.topics.find(topic.topic_id);
+    const bool in_use =
+        classic ? info != nullptr && read.contains(info->info().name)
+                : consumer_group_reads(tables, unit, {topic.topic_id, PartitionIndex(0)});
     for (std::int32_t index : topic.partitions) {
       const api::PartitionRef at{topic.topic_id, PartitionIndex(index)};
       const Slot slot = tables.topics.partition_slot(at);
-      const bool in_use = classic ? info != nullptr && read.contains(info->info().name)
-                                  : consumer_group_reads(tables, unit, at);
       if (slot == kNoSlot) {
         verdict.item(unknown(tables, at.topic));
       } else if (in_use) {
