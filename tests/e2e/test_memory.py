@@ -190,6 +190,20 @@ class Memory(BrokerCase):
         self.assertEqual([len(answer) >> 20 for answer in answers], [0, 0])
         self.assert_within_memory()
 
+    def test_a_long_name_is_not_copied_for_every_partition(self):
+        self.start(1)
+        for key, version, head, row in ((PRODUCE, 3, struct.pack(">hhi", -1, -1, 30_000), ">ii"),
+                                        (LIST_OFFSETS, 1, struct.pack(">i", -1), ">iq")):
+            partitions = array([struct.pack(row, p, -1) for p in range(10_000)])
+            self.call(key, version, head + array([raw.text("x" * 32_000) + partitions]))
+            self.assert_within_memory()
+
+    def test_configs_of_very_many_new_topics(self):
+        self.start(1)
+        topics = [compact([bytes([c]) for c in b"n%d" % i]) + struct.pack(">ih", 1, 1) + b"\1\1\0" for i in range(35_000)]
+        self.assertIn(b"n34999", self.call(CREATE_TOPICS, 5, b"\0" + compact(topics) + struct.pack(">ib", 30_000, 1) + b"\0"))
+        self.assert_within_memory()
+
     def test_long_lists_of_partition_numbers(self):
         self.start(1)
         for count in (30_000, 2_000_000):

@@ -42,7 +42,7 @@ bool acks_valid(std::int16_t acks) { return acks >= -1 && acks <= 1; }
 /// Makes the checks that need no state, and can therefore run on the lane.
 std::vector<ProducePart> check_all(const Request& request, std::int16_t version) {
   std::vector<ProducePart> parts;
-  std::set<std::pair<std::pair<TopicId, std::string>, std::int32_t>> seen;
+  std::set<std::pair<std::pair<TopicId, std::string_view>, std::int32_t>> seen;
   for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
     const auto& topic = request.topic_data[t];
     for (std::size_t p = 0; p < topic.partition_data.size(); ++p) {
@@ -52,7 +52,9 @@ std::vector<ProducePart> check_all(const Request& request, std::int16_t version)
       part.partition = p;
       if (!acks_valid(request.acks))
         part.refuse(KafkaError::invalid_required_acks, "acks must be -1, 0 or 1.");
-      else if (!seen.emplace(std::pair(topic.topic_id, topic.name), partition.index).second)
+      else if (!seen.emplace(std::pair(topic.topic_id, std::string_view(topic.name)),
+                             partition.index)
+                    .second)
         part.refuse(KafkaError::invalid_request, "the partition is named twice.");
       else if (is_reserved_topic(topic.name))
         part.refuse(KafkaError::invalid_topic_exception, "the name of the topic is reserved.");

@@ -60,7 +60,8 @@ struct Work {
   const RequestContext& context;
   const Request& request;
   const TopicView& topics;
-  std::set<std::pair<std::string, std::int32_t>> seen;
+  /// The names point into the request.
+  std::set<std::pair<std::string_view, std::int32_t>> seen;
 };
 
 /// Returns why the partition cannot be asked, or `none`.

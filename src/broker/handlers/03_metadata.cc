@@ -90,8 +90,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const Access access(broker, context);
   const bool all = !request.topics || (context.version == 0 && request.topics->empty());
   std::vector<Asked> asked = request.topics.value_or(std::vector<Asked>());
-  merge_repeated(
-      asked, [](const Asked& item) { return std::pair(item.topic_id, item.name.value_or("")); });
+  // A name beside an id is not looked at, so it makes no other item.
+  merge_repeated(asked, [](const Asked& item) {
+    return std::pair(item.topic_id, item.topic_id.is_nil() ? item.name.value_or("") : "");
+  });
   Names names;
   names.reserve(asked.size());
   for (const Asked& item : asked)

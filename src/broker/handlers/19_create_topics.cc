@@ -8,6 +8,7 @@
 // assignments only say how many partitions and replicas there are, because weir places leaders
 // itself. A name given twice gets one row with INVALID_REQUEST, and reserved names are refused. An
 // existing name is TOPIC_ALREADY_EXISTS whatever else is wrong, and never from an old state.
+// Configs that find no memory are left out of the answer, with POLICY_VIOLATION as their own error.
 #include <algorithm>
 
 #include "broker/access/resolve.h"
@@ -42,10 +43,20 @@ Rows rows_of_defaults(const Broker& broker) {
   return rows;
 }
 
-void describe(const api::NewTopic& topic, const Rows& defaults,
-              Response::CreatableTopicResult& out) {
+/// Estimates the memory of the rows, built and encoded.
+std::size_t answer_bytes(const Rows& rows) {
+  std::size_t bytes = 0;
+  for (const auto& row : rows)
+    bytes += sizeof(row) + 2 * (row.name.size() + (row.value ? row.value->size() : 0));
+  return bytes;
+}
+
+/// Returns the error of the configs.
+KafkaError describe(const api::NewTopic& topic, const Rows& defaults, AnswerRoom& room,
+                    Response::CreatableTopicResult& out) {
   out.num_partitions = topic.partitions;
   out.replication_factor = topic.replication_factor;
+  if (!room.take_now(answer_bytes(defaults))) return KafkaError::policy_violation;
   out.configs = defaults;
   for (const auto& [key, value] : topic.configs) {
     const auto row = std::ranges::find(*out.configs, key, &Response::CreatableTopicConfigs::name);
@@ -53,6 +64,7 @@ void describe(const api::NewTopic& topic, const Rows& defaults,
     row->value = value;
     row->config_source = static_cast<std::int8_t>(config::Source::topic);
   }
+  return KafkaError::none;
 }
 
 void refuse_if_failed(const api::CreateTopicOutcome& outcome, CheckedTopic& topic) {
@@ -86,7 +98,8 @@ rt::Task<std::vector<TopicId>> create(Broker& broker, std::vector<CheckedTopic>&
   co_return ids;
 }
 
-rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
+rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
+                          AnswerRoom& room) {
   rt::Turnstile::Ticket ticket(context.connection.queue_order);
   const rt::Turnstile::Ticket effect(context.connection.effect_order);
   const MonoTime deadline =
@@ -127,8 +140,8 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     out.topic_id = ids[i];
     if (context.version < 5) continue;
     const KafkaError denied = access.check(Operation::describe_configs, Resource::topic(out.name));
-    out.topic_config_error_code = context.code_of(denied);
-    if (denied == KafkaError::none) describe(topics[i].topic, defaults, out);
+    out.topic_config_error_code = context.code_of(
+        denied == KafkaError::none ? describe(topics[i].topic, defaults, room, out) : denied);
   }
   co_return response;
 }
@@ -136,7 +149,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
 }  // namespace
 
 rt::Task<Reply> create_topics(Broker& broker, RequestContext& context, SharedBytes body) {
-  return serve<Request, Response, handle>(broker, context, std::move(body));
+  return serve_large<Request, Response, handle>(broker, context, std::move(body));
 }
 
 }  // namespace weir::broker::handlers

@@ -66,6 +66,14 @@ TEST_F(LargeAnswers, what_a_request_names_many_times_is_answered_once) {
          request.topics = many(n, wire::MetadataRequest::MetadataRequestTopic{.name = "t"});
          return answer_bytes(request, 12);
        }},
+      {"Metadata, one id under many names",
+       [&](std::size_t n) {
+         wire::MetadataRequest request;
+         request.topics.emplace();
+         for (std::size_t i = 0; i < n; ++i)
+           request.topics->push_back({.topic_id = topic_, .name = std::to_string(i)});
+         return answer_bytes(request, 12);
+       }},
       {"OffsetFetch, all of a group",
        [&](std::size_t n) {
          wire::OffsetFetchRequest request;
