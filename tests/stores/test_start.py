@@ -153,16 +153,6 @@ class Start(unittest.TestCase):
         fake = self.serve(lambda method, path: (404, error("NoSuchBucket"), {}), self.certificate())
         self.says(f"{self.url(fake)}&ca_file={self.work}/cert.pem", "no such bucket")
 
-    def test_authorities_are_not_read_again_for_each_connection(self):
-        def answer(method, path):
-            (self.work / "cert.pem").unlink(missing_ok=True)
-            if len(fake.requests) == 1:
-                return 500, error("InternalError"), {"Connection": "close"}
-            return 404, error("NoSuchBucket"), {}
-
-        fake = self.serve(answer, self.certificate())
-        self.says(f"{self.url(fake)}&ca_file={self.work}/cert.pem", "no such bucket")
-
 
 if __name__ == "__main__":
     unittest.main()

@@ -18,8 +18,6 @@ inline constexpr std::size_t kIdleHandlesMax = 64;
 inline constexpr long kTransferBytes = 256L << 10;
 /// First allocation for an answer that does not tell its length.
 inline constexpr std::size_t kUnknownBodyBytes = std::size_t{16} << 10;
-/// How long the file of trusted authorities is used before it is read again.
-inline constexpr long kAuthoritiesSeconds = 60;
 /// How long an address of a host is believed.
 inline constexpr long kDnsSeconds = 30;
 inline constexpr Duration kSlowLookupRemembered = 5min;

@@ -70,13 +70,7 @@ Result<void> Transfer::set_options(const CurlOptions& options) {
   set(CURLOPT_TCP_KEEPINTVL, kTcpKeepAliveSeconds);
   set(CURLOPT_BUFFERSIZE, kTransferBytes);
   set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
-  if (!options.ca_file.empty()) {
-    set(CURLOPT_CAINFO, options.ca_file.c_str());
-    // With the system's directory of authorities beside the file, libcurl would trust those too,
-    // and would parse the whole file on our loop for each new connection.
-    set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-  }
-  set(CURLOPT_CA_CACHE_TIMEOUT, kAuthoritiesSeconds);
+  if (!options.ca_file.empty()) set(CURLOPT_CAINFO, options.ca_file.c_str());
   if (!request_.use_proxy)
     set(CURLOPT_PROXY, "");
   else if (options.proxy)
