@@ -20,17 +20,21 @@ constexpr Duration kBackoffConfiguration = 2s;
 constexpr Duration kBreakMin = 1ms;
 constexpr Duration kBreakMax = 500ms;
 constexpr int kStreakPerBreak = 8;
+/// A lone broker breaks rarely, and only for the sake of one that wants to register.
+constexpr Duration kLoneStreakMin = 5s;
 
 /// The winner of a position learns first that it is taken. If it always has commands, it also wins
 /// every later one, and its peers cannot even vouch. So a streak of wins ends with a break,
 /// in which a peer can finish a lost create, read the log and create again.
 class WinningStreak {
  public:
-  void note_commit(MonoTime begun, MonoTime now) {
+  void note_commit(MonoTime begun, MonoTime now, std::size_t brokers) {
     const Duration length = std::clamp<Duration>(2 * (now - begun), kBreakMin, kBreakMax);
     if (!last_commit_ || begun - *last_commit_ >= length) began_ = begun;
     last_commit_ = now;
-    if (now - began_ >= kStreakPerBreak * length) began_ = break_end_ = now + length;
+    const Duration least = brokers > 1 ? Duration(0) : kLoneStreakMin;
+    if (now - began_ >= std::max(kStreakPerBreak * length, least))
+      began_ = break_end_ = now + length;
   }
   void note_loss() { last_commit_.reset(); }
   MonoTime break_end() const { return break_end_; }
@@ -86,8 +90,7 @@ rt::Task<void> EntryWriter::run() {
       continue;
     }
     MonoTime due = next_start();
-    if (!give_up_ && parts_.follower.state().brokers().size() > 1)
-      due = std::max(due, streak.break_end());
+    if (!give_up_) due = std::max(due, streak.break_end());
     if (parts_.loop.now() < due) {
       // `stop` ends the wait, which may be seconds.
       co_await wake_.wait_until(due);
@@ -101,7 +104,7 @@ rt::Task<void> EntryWriter::run() {
     if (source_.queue.first() == first)
       streak.note_loss();
     else
-      streak.note_commit(last_start_, parts_.loop.now());
+      streak.note_commit(last_start_, parts_.loop.now(), parts_.follower.state().brokers().size());
     if (progressed && *progressed) {
       backoff = kBackoffFirst;
       continue;

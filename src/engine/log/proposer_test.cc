@@ -158,32 +158,52 @@ TEST_F(ProposerTest, without_room_records_are_refused_and_all_else_goes_on) {
   EXPECT_TRUE(a->ready());
 }
 
-TEST_F(ProposerTest, a_broker_that_always_has_commands_lets_its_peers_write) {
-  auto start_distant = [this](const char* host) -> SteeredBroker& {
+class BusyProposerTest : public ProposerTest {
+ protected:
+  /// Makes a broker whose log is a bucket; "a" reads it a little faster than others.
+  SteeredBroker& distant(const char* host) {
     Options options = quick_options(host);
     options.request_budget.requests_per_second = 1'000;
-    SteeredBroker& broker = steered(options);
+    SteeredBroker& broker = make(options);
     broker.log.create_takes = 20ms;
     broker.log.read_takes = host == std::string_view("a") ? 4ms : 5ms;
     return broker;
-  };
-  SteeredBroker& a = start_distant("a");
-  SteeredBroker& b = start_distant("b");
-  const api::PartitionRef at = topic(a);
-  auto keep_a_busy = [&](Duration time) {
+  }
+  SteeredBroker& started(SteeredBroker& broker) {
+    EXPECT_TRUE(get(node(broker.host), broker->start(soon(broker.host))).has_value());
+    return broker;
+  }
+  void keep_a_busy(Duration time) {
     for (Duration spent{}; spent < time; spent += 10ms) {
-      send(a, at, "a");
+      send(a_, at_, "a");
       world_.run_for(10ms);
     }
-  };
+  }
+
+  SteeredBroker& a_ = started(distant("a"));
+  const api::PartitionRef at_ = topic(a_);
+};
+
+TEST_F(BusyProposerTest, a_broker_that_always_has_commands_lets_its_peers_write) {
+  SteeredBroker& b = started(distant("b"));
   const Incarnation first = b.incarnation();
   keep_a_busy(500ms);
   for (int second = 0; second < 12; ++second) {
-    const Answer& answer = send(b, at, "b");
+    const Answer& answer = send(b, at_, "b");
     keep_a_busy(1s);
     EXPECT_TRUE(acknowledged(answer)) << second;
   }
   EXPECT_EQ(b.incarnation(), first);
+}
+
+TEST_F(BusyProposerTest, a_lone_broker_that_always_has_commands_lets_another_register) {
+  keep_a_busy(500ms);
+  SteeredBroker& b = distant("b");
+  std::optional<Result<void>> start;
+  begin(b, b->start(b->loop().now() + 60s), start);
+  keep_a_busy(12s);
+  EXPECT_TRUE(start && start->has_value());
+  world_.run_while([&] { return !start; }, 60s);
 }
 
 }  // namespace
