@@ -57,6 +57,7 @@ void Cluster::start(std::size_t index) {
   const bool may_err = index == 0 && (options_.start_clock_error < 0s || true_clock_ != nullptr);
   broker.clock_error = may_err && random.below(2) == 0 ? options_.start_clock_error : Duration(0);
   node_options.wall_skew += broker.clock_error;
+  broker.clock_jumps = 0s;
   note(broker.clock_error == 0s ? "start" : "start with a wrong clock", index);
   broker.started = world_.now();
   // Clocks may run fast or slow, within a factor of two; correctness must not depend on them.
@@ -172,10 +173,21 @@ bool Cluster::is_behind_unnoticed(std::size_t broker) const {
   return brokers_[broker].clock_error < 0s && !right_time_marked_;
 }
 
+void Cluster::jump_clock(std::size_t index, Duration by) {
+  Broker& broker = brokers_[index];
+  if (!broker.node) return;
+  broker.node->jump_wall_clock(by);
+  broker.clock_jumps += by;
+}
+
 void Cluster::set_clocks_right() {
   options_.start_clock_error = 0s;
-  for (Broker& broker : brokers_)
+  for (std::size_t i = 0; i < size(); ++i) {
+    Broker& broker = brokers_[i];
     if (broker.node) broker.node->jump_wall_clock(-std::exchange(broker.clock_error, 0s));
+    // The earlier of two clocks counts, so one that stayed behind would stop retention.
+    if (broker.clock_jumps < 0s) jump_clock(i, -broker.clock_jumps);
+  }
 }
 
 void Cluster::note(const char* what, std::uint64_t value) {

@@ -99,7 +99,9 @@ class Cluster {
   std::optional<Error> start_failure(std::size_t broker) const;
   /// Brokers that fail to start, or whose life is over, are started again.
   void revive();
-  /// Ends `start_clock_error`, in a running broker too.
+  /// Lasts as long as the broker's process.
+  void jump_clock(std::size_t broker, Duration by);
+  /// Ends `start_clock_error`, in a running broker too, and undoes jumps that left a clock behind.
   void set_clocks_right();
   /// Whether the broker's clock is behind, and the log may keep no mark of the right time.
   bool is_behind_unnoticed(std::size_t broker) const;
@@ -131,6 +133,7 @@ class Cluster {
     std::uint64_t generation = 0;
     MonoTime started;
     Duration clock_error{};
+    Duration clock_jumps{};
     std::optional<Position> inspected;
     bool cut = false;
     std::vector<Delivery> held;

@@ -127,12 +127,13 @@ void Nemesis::partition() {
 }
 
 void Nemesis::clock_jump() {
-  // Retention is right as long as most clocks are: one broker believes in next year.
+  // Retention is right as long as most clocks are: only the first broker's is far off.
   bool one_only = cluster_.options().one_wrong_clock;
   std::size_t broker = one_only ? 0 : random_.below(cluster_.size());
   note("clock jump", broker);
-  Duration by = one_only ? Duration(24h * 365) : between(random_, 0s, 4h) - 2h;
-  if (rt::sim::SimNode* node = cluster_.node(broker)) node->jump_wall_clock(by);
+  constexpr Duration kYear = 24h * 365;
+  cluster_.jump_clock(broker, one_only ? pick<Duration>(random_, {kYear, kYear, -kYear, -50min})
+                                       : between(random_, 0s, 4h) - 2h);
 }
 
 void Nemesis::bad_weather() {

@@ -12,8 +12,11 @@ namespace {
 /// The limits that the program chooses for a directory and for S3 (app/engine_options.cc).
 engine::Options production_limits(Backend backend) {
   engine::Options engine;
+  engine::MaintenanceOptions& jobs = engine.maintenance;
+  jobs.log_grace = engine::kLogGraceMin;
+  jobs.log_grace_trusted = 0s;
   if (backend == Backend::files) {
-    engine::MaintenanceOptions& jobs = engine.maintenance;
+    jobs.requests_per_second = 100'000;
     jobs.horizon_interval = jobs.deletion_delay = jobs.merge_interval = 10s;
     jobs.merge_before_compaction = false;
     jobs.clock_interval_idle = 1min;
@@ -62,12 +65,16 @@ void draw_weather(ClusterOptions& cluster, rt::Random& random) {
     cluster.flaws.ignores_checksums = random.below(2) == 0;
   }
   const bool short_lives = random.below(12) == 0;
-  if (short_lives || random.below(3) == 0) engine = production_limits(cluster.backend);
+  const bool production = short_lives || random.below(3) == 0;
+  if (production) engine = production_limits(cluster.backend);
   engine.inline_bytes = pick<std::size_t>(random, {0, 400, engine.inline_bytes});
   engine.offsets_retention = pick<Duration>(random, {40s, 30min, engine.offsets_retention});
   if (short_lives) {
     cluster.brokers = 1;
     cluster.life = 1min;
+  }
+  // Such a run lasts for an hour, so most seeds hurry maintenance.
+  if (short_lives || (production && random.below(3) == 0)) {
     // A run writes kilobytes, and does not last for days.
     engine.maintenance.compaction_dirty_bytes_min = 1;
     engine.maintenance.orphans_interval = 20min;
@@ -164,6 +171,7 @@ std::string to_text(const ClusterOptions& cluster) {
   if (cluster.start_clock_error != 0s)
     text += ", a clock off by " + std::to_string(cluster.start_clock_error / 1min) + " min";
   if (cluster.flaws.ignores_checksums) text += ", checksums ignored";
+  if (engine.maintenance.retention_check >= 1min) text += ", maintenance as in production";
   if (cluster.life) text += ", short lives";
   return text;
 }
