@@ -164,6 +164,7 @@ void ClusterRun::add_readers() {
 void ClusterRun::begin() {
   if (cluster_->options().backend == Backend::s3 && world_.random().below(4) == 0)
     try_store_without_conditions();
+  if (options_.workload == Workload::weather) found_with_late_clock();
   for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->start(i);
   clients_ = &world_.start_node({.host = "clients"});
   Topics& topics = clients_->make<Topics>();

@@ -31,6 +31,8 @@ class ClusterRun {
   void struggle();
   /// Before the cluster is founded: a broker must refuse to start.
   void try_store_without_conditions();
+  /// For some seeds, before any other broker or client starts.
+  void found_with_late_clock();
   /// Runs one of the trials of trials.h, or none.
   void run_trial();
   void weather_storm();

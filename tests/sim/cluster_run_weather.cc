@@ -18,6 +18,16 @@ void ClusterRun::try_store_without_conditions() {
   flaw = false;
 }
 
+void ClusterRun::found_with_late_clock() {
+  // The trial wants no other wrong clock, and no death that it does not know of.
+  const ClusterOptions& options = cluster_->options();
+  if (options.start_clock_error != 0s || options.life || world_.random().below(2) != 0) return;
+  clients_ = &world_.start_node({.host = "founder"});
+  if (!run_task(try_late_clock(clients_->make<Caller>(*cluster_, *clients_)), kRunMax * 2))
+    checker_.report(Violation::stuck, "the founding with a late clock did not end");
+  cluster_->kill(0);
+}
+
 void ClusterRun::add_committer() {
   const std::optional<TopicId> topic = add_lasting_topic("of-the-committer", 1);
   if (!topic) return;
@@ -31,10 +41,11 @@ void ClusterRun::run_trial() {
     return checker_.report(Violation::stuck, "not all brokers became ready in fair weather");
   // Large commands are rare, for one costs as much as a whole run.
   const std::uint64_t draw = world_.random().below(16);
-  if (draw > 6) return;
   const bool files = cluster_->options().backend == Backend::files;
   auto* trial = files ? try_full_disk : try_long_outage;
-  if (draw == 0) trial = try_large_command;
+  if (draw > (files ? 7 : 12)) return;
+  if (draw < 2) trial = try_large_command;
+  if (draw > 8) trial = try_slow_comeback;
   if (!run_task(trial(*admin_caller_), kRunMax * 2))
     checker_.report(Violation::stuck, "a trial did not end");
 }

@@ -5,6 +5,7 @@
 #include "base/endian.h"
 #include "engine/limits.h"
 #include "rt/sim/disk.h"
+#include "state/limits.h"
 #include "tests/sim/admin.h"
 #include "tests/sim/batches.h"
 #include "tests/sim/limits.h"
@@ -49,14 +50,22 @@ std::vector<Incarnation> incarnations_of(Cluster& cluster) {
 /// Returns what kind of outage it is.
 std::string begin_outage(Cluster& cluster, rt::Random& random) {
   Weather& weather = cluster.weather();
-  switch (random.below(cluster.options().backend == Backend::s3 ? 4 : 2)) {
+  switch (random.below(cluster.options().backend == Backend::s3 ? 6 : 2)) {
     case 0: weather.down = true; return "refused requests";
     case 1: weather.full = true; return "refused writes";
     default:
-      weather.proxy = pick(random, {Proxy::not_found, Proxy::too_many});
+      weather.proxy = pick(random, {Proxy::not_found, Proxy::not_found, Proxy::too_many});
       weather.proxy_ppm = kAlways;
       return weather.proxy == Proxy::not_found ? "404 from a proxy" : "429 from a proxy";
   }
+}
+
+rt::Task<bool> proves_tail(Caller& caller) {
+  Request<Result<void>> request = [](auto& engine) {
+    return engine.barrier(engine.loop().now() + 1s);
+  };
+  const auto answer = co_await caller.call<Result<void>>(0, std::move(request), kTimeOut);
+  co_return answer && *answer;
 }
 
 /// Becomes the only member of a group.
@@ -138,12 +147,58 @@ rt::Task<void> try_long_outage(Caller& caller) {
   const std::string outage = begin_outage(cluster, caller.random());
   cluster.note("outage", 0);
   stays &= co_await stays_member(caller, member, between(caller.random(), session, session * 2));
+  if (!cluster.weather().full && co_await proves_tail(caller))
+    cluster.checker().report(Violation::stale_end, "a barrier was passed during " + outage);
   cluster.clear_weather();
   cluster.note("end of outage", 0);
   stays &= co_await stays_member(caller, member, session);
   if (!stays) cluster.checker().report(Violation::expired_alive, "a member, after " + outage);
   if (incarnations_of(cluster) != before)
     cluster.checker().report(Violation::expired_alive, "a broker, after " + outage);
+}
+
+rt::Task<void> try_slow_comeback(Caller& caller) {
+  Cluster& cluster = caller.cluster();
+  const std::size_t broker = caller.any_broker();
+  cluster.note("pause until expired", broker);
+  cluster.pause(broker);
+  co_await rt::sleep_for(caller.loop(), cluster.options().engine.session_timeout * 2);
+  cluster.note("slow comeback", broker);
+  cluster.weather().create_lag = {kAlways, 10s, 15s};
+  // The others would win every position before its registration arrives.
+  for (std::size_t i = 0; i < cluster.size(); ++i)
+    if (i != broker) cluster.pause(i);
+  cluster.resume(broker);
+  co_await rt::sleep_for(caller.loop(), between(caller.random(), 20s, 60s));
+  for (std::size_t i = 0; i < cluster.size(); ++i) cluster.resume(i);
+  cluster.clear_weather();
+}
+
+rt::Task<void> try_late_clock(Caller& caller) {
+  Cluster& cluster = caller.cluster();
+  const Duration error = pick<Duration>(caller.random(), {50min, 24h * 8, 24h * 365});
+  cluster.note("founded with a clock behind, minutes", static_cast<std::uint64_t>(error / 1min));
+  cluster.start(0);
+  cluster.jump_clock(0, -error);
+  const TopicId topic =
+      co_await create_topic(caller, {"early", 1, 1, {{"retention.ms", "1800000"}}});
+  const PartitionRef at{topic, PartitionIndex(0)};
+  const MadeBatch batch = make_batch(
+      {.count = 1, .value_bytes_max = 1, .timestamp = caller.loop().wall_now()}, caller.random());
+  const bool written = (co_await produce(caller, item_of(at, batch))).ok();
+  const engine::MaintenanceOptions& jobs = cluster.options().engine.maintenance;
+  co_await rt::sleep_for(caller.loop(), jobs.clock_interval * 2);
+  cluster.kill(0);
+  cluster.start(0);
+  co_await rt::sleep_for(caller.loop(), state::kClockSettleMs * 1ms + 1min);
+  engine::ClusterEngine* engine = cluster.serving(0);
+  if (!written || !engine)
+    cluster.checker().report(Violation::stuck, "a lone broker fails in fair weather");
+  else if (engine->catalog().partition(at)->start != Offset(0))
+    cluster.checker().report(Violation::lost, "a young record, once a slow clock was put right");
+  co_await ask<api::Outcome>(caller, [topic](auto& first) {
+    return first_of(first.delete_topics({topic}, deadline_at(first)));
+  });
 }
 
 rt::Task<void> try_full_disk(Caller& caller) {
@@ -182,10 +237,10 @@ rt::Task<void> try_large_command(Caller& caller) {
   constexpr std::size_t kFramingBytes = 16u << 10;
   constexpr std::size_t kLimit = engine::kCommandBytesMax;
   rt::Random& random = caller.random();
-  const bool compressible = random.below(2) == 0;
+  const bool compressible = random.below(3) == 0;
   const std::size_t above = compressible ? 33u << 20 : commitlog::kEntryBytesMax - 150;
-  const auto bytes =
-      pick<std::size_t>(random, {kLimit - kFramingBytes, kLimit - random.below(100), above, above});
+  const auto bytes = pick<std::size_t>(
+      random, {kLimit - kFramingBytes, kLimit - random.below(100), above, above, above});
   const std::optional<Error> failure =
       co_await (compressible ? send_settings(caller, bytes) : send_assignments(caller, bytes));
   if (failure && (!failure->is(ErrorCode::too_large) || bytes + kFramingBytes <= kLimit))
