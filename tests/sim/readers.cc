@@ -9,6 +9,7 @@ namespace weir::sim {
 namespace {
 
 constexpr Duration kTimeOut = 4s;
+constexpr int kEmptyAnswersMax = 2;
 constexpr Duration kPause = 100ms;
 using Fetched = std::vector<api::FetchedPartition>;
 
@@ -196,6 +197,7 @@ rt::Task<Result<void>> read_all(Caller& caller, std::size_t broker, PartitionRef
   checker.final_reading_begins(at);
   api::FetchOptions options;
   options.bytes_max = 1u << 20;
+  int empty_answers = 0;
   while (position < end) {
     auto answers = co_await caller.call<Fetched>(
         broker, fetch_request({{at, position, 1u << 18}}, options, 0ms), kTimeOut);
@@ -211,6 +213,9 @@ rt::Task<Result<void>> read_all(Caller& caller, std::size_t broker, PartitionRef
                      who + ": " + std::string(api::to_string(answer.refusal)));
       co_return Result<void>();
     }
+    // An answer is empty when memory is short just then, which may not last.
+    empty_answers = answer.records.empty() ? empty_answers + 1 : 0;
+    if (empty_answers > 0 && empty_answers <= kEmptyAnswersMax) continue;
     caller.cluster().answers().spoil_final(at, position, answer);
     Offset next = report_poll(
         caller, {.reader = who, .at = at, .asked = position, .records = {}, .final = true}, answer);
