@@ -102,6 +102,9 @@ class FakeEngine final : public api::Engine {
   api::GroupDirectoryApi& group_directory() override {
     ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
   }
+  api::SecurityApi& security() override {
+    ensure_failed("nobody asks for users here", __FILE__, __LINE__);
+  }
   api::GroupApi& groups() override {
     ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
   }

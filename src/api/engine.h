@@ -134,6 +134,7 @@ class ConsumerGroupApi;
 class GroupApi;
 class GroupDirectoryApi;
 class OffsetApi;
+class SecurityApi;
 
 class Engine {
  public:
@@ -198,6 +199,7 @@ class Engine {
   virtual ConsumerGroupApi& consumer_groups() = 0;
   virtual OffsetApi& offsets() = 0;
   virtual GroupDirectoryApi& group_directory() = 0;
+  virtual SecurityApi& security() = 0;
 };
 
 }  // namespace weir::api

@@ -23,9 +23,12 @@
 
 namespace weir::broker {
 
+class AuditLog;
 class Authorizer;
 struct HandlerTable;
 class MemoryBudget;
+class Quotas;
+class SignIn;
 
 /// Everything a broker borrows.
 struct BrokerParts {
@@ -40,6 +43,10 @@ struct BrokerParts {
   const config::StaticValues& given;
   /// Without an authorizer, every client may do everything.
   const Authorizer* authorizer = nullptr;
+  /// Without these, nothing is audited, nobody can sign in, and nobody is throttled.
+  AuditLog* audit = nullptr;
+  SignIn* sign_in = nullptr;
+  Quotas* quotas = nullptr;
 };
 
 class Broker {
@@ -56,6 +63,9 @@ class Broker {
   Logger& log() const { return parts_.log; }
   const config::StaticValues& given() const { return parts_.given; }
   const Authorizer* authorizer() const { return parts_.authorizer; }
+  AuditLog* audit() const { return parts_.audit; }
+  SignIn* sign_in() const { return parts_.sign_in; }
+  Quotas* quotas() const { return parts_.quotas; }
   const HandlerTable& table() const { return table_; }
 
   /// The functions below may be called only on the engine's loop.

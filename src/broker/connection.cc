@@ -236,6 +236,7 @@ bool Connection::accept_request(std::int16_t key, std::int16_t version, SharedBy
   if (context.client_id) context.zone = zone_of_client_id(*context.client_id);
   (context.zone ? lane_.metrics.zone_hits : lane_.metrics.zone_misses).add();
   context.arrived = lane_.loop.now();
+  context.bytes = request.bytes;
   if (slots_.size() >= kUncountedSlots)
     count_memory(*slot, kSlotBytes + (context.client_id ? context.client_id->size() : 0));
   slot->row = row;

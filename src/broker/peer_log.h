@@ -1,6 +1,6 @@
 // PeerLog: log lines that a misbehaving peer causes, at a bounded rate.
 //
-// Each lane has a token bucket. Dropped lines are counted, and the next line reports their number.
+// Each lane has its own allowance. The next line reports how many were dropped.
 // Tests: server_test.cc.
 #pragma once
 
@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/time.h"
 #include "broker/limits.h"
+#include "broker/line_allowance.h"
 #include "rt/stream.h"
 
 namespace weir::broker {
@@ -20,32 +21,17 @@ class PeerLog {
   /// Logs why the broker closed a connection.
   void closed(MonoTime now, const rt::Endpoint& peer, std::string_view listener,
               std::string_view why) {
-    if (!allow(now)) {
-      ++swallowed_;
-      return;
-    }
+    const std::optional<std::uint64_t> left_out = lines_.take(now);
+    if (!left_out) return;
     log_.info("connection_closed", {{"peer", peer.text()},
                                     {"listener", listener},
                                     {"reason", why},
-                                    {"more_not_logged", swallowed_}});
-    swallowed_ = 0;
+                                    {"more_not_logged", *left_out}});
   }
 
  private:
-  bool allow(MonoTime now) {
-    while (tokens_ < kPeerLogBurst && now - refilled_ >= kPeerLogRefill) {
-      ++tokens_;
-      refilled_ = tokens_ == kPeerLogBurst ? now : refilled_ + kPeerLogRefill;
-    }
-    if (tokens_ == 0) return false;
-    --tokens_;
-    return true;
-  }
-
   Logger& log_;
-  int tokens_ = kPeerLogBurst;
-  MonoTime refilled_{};
-  std::uint64_t swallowed_ = 0;
+  LineAllowance lines_{{.burst = kPeerLogBurst, .refill = kPeerLogRefill}};
 };
 
 }  // namespace weir::broker

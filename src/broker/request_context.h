@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/metrics.h"
 #include "base/time.h"
@@ -19,11 +20,20 @@
 
 namespace weir::broker {
 
+inline constexpr std::string_view kAnonymous = "User:ANONYMOUS";
+
+/// How a client has shown who it is.
+enum class IdentityProof : std::uint8_t { none, certificate, password, oauth, delegation_token };
+
 /// One connection, as its requests see it.
 struct ConnectionInfo {
   std::uint64_t number = 0;
   std::string listener;
   rt::Endpoint peer;
+  /// These two are set on the lane before any request that needs a right is read, and never change
+  /// afterwards, so the engine's loop may read them.
+  std::string principal{kAnonymous};
+  IdentityProof proof = IdentityProof::none;
   /// Requests are read, decoded and answered on this loop.
   rt::Loop* lane = nullptr;
   /// The client names its software in ApiVersions 3+ (KIP-511). Only the lane uses these.
@@ -70,6 +80,12 @@ struct RequestContext {
   /// The zone comes from the client id; a fetch may know it better from its `rack_id`.
   std::optional<std::string> zone;
   MonoTime arrived;
+  /// The size of the request's frame.
+  std::size_t bytes = 0;
+  /// A quota makes the client wait this long after the answer (KIP-219).
+  mutable Duration throttle{};
+  /// The request has been denied something; only the engine's loop uses this.
+  mutable bool denied = false;
   /// The request holds this share of the pool *work* (request_room.h).
   PoolHold work;
 

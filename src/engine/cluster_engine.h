@@ -122,6 +122,7 @@ class ClusterEngine final : public api::Engine {
   api::ConsumerGroupApi& consumer_groups() override { return core_.groups().consumer(); }
   api::OffsetApi& offsets() override { return core_.groups().offsets(); }
   api::GroupDirectoryApi& group_directory() override { return core_.groups().directory(); }
+  api::SecurityApi& security() override { return core_.security(); }
 
   // --- for tests and tools ---
   bool ready() const { return !not_ready_reason(); }

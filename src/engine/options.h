@@ -98,6 +98,8 @@ struct Options {
   std::string cluster_id;
   /// A cluster that this broker founds begins at this feature level.
   FeatureLevel feature_level{2};
+  /// A cluster that this broker founds checks rights from its first entry on.
+  bool found_with_rights = false;
   std::optional<NodeId> node_id;
   std::optional<std::string> zone;
   bool shared_identity = false;

@@ -22,7 +22,9 @@ bool decode_command(Command& command, const SharedBytes& body, FeatureLevel leve
 
 void decode_and_fold(FoldContext& context, const EncodedCommand& encoded, Verdict& verdict) {
   const bool known = command::dispatch(encoded.type, [&](auto command) {
-    if (decode_command(command, encoded.body, context.level)) {
+    if (context.level.value < command.kVersionMin) {
+      verdict.refuse(api::Refusal::unsupported_level);
+    } else if (decode_command(command, encoded.body, context.level)) {
       fold(context, command, verdict);
     } else {
       verdict.refuse(api::Refusal::malformed);

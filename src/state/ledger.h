@@ -36,6 +36,7 @@ class Meta;
 class LogClock;
 class DigestVotes;
 class ResumePoints;
+class SecurityUnit;
 
 /// A running snapshot. It is shown each unit before every change, and may not change the state.
 class SnapshotSink {
@@ -58,6 +59,7 @@ class SnapshotSink {
   void before_change(LogClock&) {}
   void before_change(DigestVotes&) {}
   void before_change(ResumePoints&) {}
+  void before_change(SecurityUnit&) {}
 };
 
 class Ledger {

@@ -131,6 +131,14 @@ std::int32_t State::resource_config_version(api::ConfigResource type, std::strin
   return configs == nullptr ? 0 : configs->version();
 }
 
+const api::SecurityRecords& State::security_records(api::SecurityKind kind) const {
+  return tables_->security.of(kind).records();
+}
+
+std::uint64_t State::security_version(api::SecurityKind kind) const {
+  return tables_->security.of(kind).version();
+}
+
 std::int32_t State::resources_version() const { return tables_->resources.last_version(); }
 
 void State::visit_resources(api::ConfigResource type,

@@ -23,6 +23,7 @@
 
 #include "api/catalog.h"
 #include "api/refusal.h"
+#include "api/security.h"
 #include "base/hash.h"
 #include "base/ids.h"
 #include "state/entry.h"
@@ -202,6 +203,10 @@ class State final : public api::Catalog {
       api::ConfigResource type,
       const std::function<void(const std::string& name, const api::ConfigMap& configs)>& visit)
       const override;
+
+  /// These do what api::SecurityApi says of `records` and `version`.
+  const api::SecurityRecords& security_records(api::SecurityKind kind) const;
+  std::uint64_t security_version(api::SecurityKind kind) const;
 
   /// The version of the cluster-wide settings, with which `guard_defaults_version` is compared.
   std::int32_t defaults_version() const { return broker_config_version(NodeId(-1)); }

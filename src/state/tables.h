@@ -19,6 +19,7 @@
 #include "state/producers/producer_table.h"
 #include "state/producers/resume_points.h"
 #include "state/resources/resource_table.h"
+#include "state/security/security_table.h"
 #include "state/topics/topic_table.h"
 
 namespace weir::state {
@@ -53,6 +54,7 @@ struct Tables {
   ResumePoints resume_points;
   BrokerTable brokers;
   ResourceTable resources;
+  SecurityTable security;
   GroupTable groups;
   OffsetTable offsets{groups};
   LogClock clock;

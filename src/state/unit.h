@@ -51,6 +51,7 @@ enum class UnitKind : std::uint64_t {
   clock = 50,
   digest_votes = 51,
   resume_points = 52,
+  security = 60,
 };
 
 /// Collects the properties of a unit as little-endian words and hashes them.

@@ -39,6 +39,9 @@ const Recoder* find_recoder(std::string_view name) {
   return nullptr;
 }
 
+/// Whether a message or an API is weir's own, of which Kafka has no sample.
+bool is_own(std::string_view name) { return name.starts_with("ManageRights"); }
+
 struct Golden {
   const Recoder* recoder = nullptr;
   std::string name;
@@ -144,6 +147,7 @@ TEST(Golden, every_message_and_version_is_covered) {
   }
   std::size_t served = 0;
   for (const Recoder& recoder : kRecoders) {
+    if (is_own(recoder.name)) continue;
     served += static_cast<std::size_t>(recoder.version_max - recoder.version_min + 1);
   }
   EXPECT_EQ(defaults, served);
@@ -174,7 +178,8 @@ TEST(Golden, the_table_says_what_kafka_advertises) {
       EXPECT_EQ(api->response_header_version(static_cast<std::int16_t>(a)), c) << line;
     }
   }
-  EXPECT_EQ(rows, api_table().size());
+  const auto is_kafkas = [](const ApiInfo& api) { return !is_own(api.name); };
+  EXPECT_EQ(rows, static_cast<std::size_t>(std::ranges::count_if(api_table(), is_kafkas)));
 }
 
 }  // namespace

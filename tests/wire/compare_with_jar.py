@@ -35,6 +35,8 @@ LEFT_OUT = {
     80: RAFT, 81: RAFT, 94: RAFT,
     83: SHARE_STATE, 84: SHARE_STATE, 85: SHARE_STATE, 86: SHARE_STATE, 87: SHARE_STATE,
 }
+# The APIs from this key on are weir's own.
+OWN_KEYS_FROM = 10000
 DATA = ["RequestHeader", "ResponseHeader", "ConsumerProtocolSubscription", "ConsumerProtocolAssignment"]
 
 
@@ -212,7 +214,7 @@ def compare_message(ours, theirs, span):
 
 def compare(files, jar):
     found = []
-    apis = {f.key: f for f in files if f.kind == "api"}
+    apis = {f.key: f for f in files if f.kind == "api" and f.key < OWN_KEYS_FROM}
     for message in jar.values():
         key = message.get("apiKey")
         if message["type"] != "request" or message["validVersions"] == "none" or "broker" not in message["listeners"]:

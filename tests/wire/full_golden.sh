@@ -20,7 +20,7 @@ command -v javac >/dev/null || skip "no javac"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-keys=$(cd "$here/../../schemas/kafka" && printf '%s\n' [0-9]*_*.json | sed 's/_.*//; s/^0*\([0-9]\)/\1/' | paste -sd,)
+keys=$(cd "$here/../../schemas/kafka" && printf '%s\n' [0-9][0-9]_*.json | sed 's/_.*//; s/^0*\([0-9]\)/\1/' | paste -sd,)
 javac -Xlint:all -Werror -cp "$clients:$slf4j" -d "$work" "$here/java/GoldenWriter.java"
 java -cp "$work:$clients:$slf4j" GoldenWriter "$keys" >"$work/full.txt" 2>"$work/log" || { cat "$work/log" >&2; exit 1; }
 

@@ -3,6 +3,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "broker/access/audit_log.h"
 #include "broker/deadlines.h"
 
 namespace weir::broker {
@@ -14,18 +15,41 @@ bool Access::allows(Operation operation, Resource resource) const {
 
 KafkaError Access::check(Operation operation, Resource resource) const {
   if (allows(operation, resource)) return KafkaError::none;
+  if (AuditLog* audit = broker_.audit(); audit && !std::exchange(context_.denied, true))
+    audit->denied(context_, operation, resource, [&] { return rule(operation, resource); });
   switch (resource.type) {
     case ResourceType::topic: return KafkaError::topic_authorization_failed;
     case ResourceType::group: return KafkaError::group_authorization_failed;
     case ResourceType::cluster: return KafkaError::cluster_authorization_failed;
     case ResourceType::transactional_id: return KafkaError::transactional_id_authorization_failed;
+    case ResourceType::delegation_token:
+    case ResourceType::user: return KafkaError::delegation_token_authorization_failed;
   }
   return KafkaError::unknown_server_error;
 }
 
+void Access::note_change(const Change& change) const {
+  AuditLog* audit = broker_.audit();
+  if (audit == nullptr) return;
+  audit->changed(context_, change.resource, change.what, [&] {
+    const bool by_resource = !change.on_cluster && allows(change.operation, change.resource);
+    return rule(change.operation, by_resource ? change.resource : Resource::cluster());
+  });
+}
+
+std::string Access::rule(Operation operation, Resource resource) const {
+  const Authorizer* authorizer = broker_.authorizer();
+  return authorizer == nullptr ? "" : authorizer->rule(context_, operation, resource);
+}
+
+bool Access::allows_topic(TopicRight right, std::string_view name) const {
+  return (right.on_cluster_ && allows(*right.on_cluster_, Resource::cluster())) ||
+         (right.on_topic_ && allows(*right.on_topic_, Resource::topic(name)));
+}
+
 KafkaError Access::check_topic(TopicRight right, std::string_view name) const {
+  if (!right.on_topic_) return check(*right.on_cluster_, Resource::cluster());
   if (right.on_cluster_ && allows(*right.on_cluster_, Resource::cluster())) return KafkaError::none;
-  if (!right.on_topic_) return KafkaError::cluster_authorization_failed;
   return check(*right.on_topic_, Resource::topic(name));
 }
 
@@ -49,6 +73,8 @@ std::int32_t Access::operations_on(Resource resource) const {
       return allowed({create, alter, describe, cluster_action, describe_configs, alter_configs,
                       idempotent_write});
     case ResourceType::transactional_id: return allowed({write, describe});
+    case ResourceType::delegation_token: return allowed({describe});
+    case ResourceType::user: return allowed({create_tokens, describe_tokens});
   }
   return 0;
 }

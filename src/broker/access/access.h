@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -51,12 +52,27 @@ class Access {
          std::optional<MonoTime> deadline = std::nullopt)
       : broker_(broker), context_(context), deadline_(deadline) {}
 
+  /// These two are for lists and alternatives, where the lack of a right is no denial.
   bool allows(Operation operation, Resource resource) const;
-  /// Returns `none`, or the authorization error for the type of the resource.
+  bool allows_topic(TopicRight right, std::string_view name) const;
+  /// These return `none`, or the authorization error for the type of the resource. The first denial
+  /// of a request goes into the audit log.
   KafkaError check(Operation operation, Resource resource) const;
   KafkaError check_topic(TopicRight right, std::string_view name) const;
   /// Returns the bit field of the operations that are allowed on a resource (KIP-430).
   std::int32_t operations_on(Resource resource) const;
+
+  /// An administrative change that was made.
+  struct Change {
+    /// The operation whose right allowed it.
+    Operation operation;
+    Resource resource;
+    /// A few words without secrets, such as "created".
+    std::string_view what;
+    /// The right was needed on the cluster, whatever the resource.
+    bool on_cluster = false;
+  };
+  void note_change(const Change& change) const;
 
   /// Brings the state up to date. A request that names topics calls `resolve` instead.
   rt::Task<Result<void>> barrier(std::vector<api::NamedTopic> about = {}) const;
@@ -65,6 +81,8 @@ class Access {
   const RequestContext& context() const { return context_; }
 
  private:
+  std::string rule(Operation operation, Resource resource) const;
+
   const Broker& broker_;
   const RequestContext& context_;
   std::optional<MonoTime> deadline_;

@@ -55,7 +55,7 @@ Lookup TopicView::unproved() const {
 void TopicView::visit(std::string_view from,
                       const std::function<bool(const api::TopicInfo&)>& visitor) const {
   catalog().visit_topics(from, [&](const api::TopicInfo& topic) {
-    return access_.check_topic(right_, topic.name) != KafkaError::none || visitor(topic);
+    return !access_.allows_topic(right_, topic.name) || visitor(topic);
   });
 }
 

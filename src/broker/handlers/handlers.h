@@ -57,6 +57,23 @@ rt::Task<Reply> consumer_group_heartbeat(Broker& broker, RequestContext& context
 rt::Task<Reply> consumer_group_describe(Broker& broker, RequestContext& context, SharedBytes body);
 rt::Task<Reply> describe_topic_partitions(Broker& broker, RequestContext& context,
                                           SharedBytes body);
+rt::Task<Reply> sasl_handshake(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> sasl_authenticate(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> describe_user_scram_credentials(Broker& broker, RequestContext& context,
+                                                SharedBytes body);
+rt::Task<Reply> alter_user_scram_credentials(Broker& broker, RequestContext& context,
+                                             SharedBytes body);
+rt::Task<Reply> create_delegation_token(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> renew_delegation_token(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> expire_delegation_token(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> describe_delegation_token(Broker& broker, RequestContext& context,
+                                          SharedBytes body);
+rt::Task<Reply> describe_acls(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> create_acls(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> delete_acls(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> manage_rights(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> describe_client_quotas(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> alter_client_quotas(Broker& broker, RequestContext& context, SharedBytes body);
 
 Reply refuse_api_versions(const HandlerTable& table, const RequestContext& context);
 

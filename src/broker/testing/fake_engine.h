@@ -12,6 +12,7 @@
 
 #include "api/engine.h"
 #include "broker/testing/fake_catalog.h"
+#include "broker/testing/fake_security.h"
 #include "rt/event.h"
 
 namespace weir::broker::testing {
@@ -22,6 +23,7 @@ class FakeEngine final : public api::Engine {
   explicit FakeEngine(rt::Loop& loop) : loop_(loop), changed_(loop), gate_(loop) {}
 
   FakeCatalog state;
+  FakeSecurity security_state;
   /// While set, produce and create_topics wait after queueing.
   bool held = false;
   void release() {
@@ -45,6 +47,7 @@ class FakeEngine final : public api::Engine {
 
   rt::Loop& loop() override { return loop_; }
   const api::Catalog& catalog() const override { return state; }
+  api::SecurityApi& security() override { return security_state; }
   /// A test about groups supplies their implementation.
   api::GroupApi* group_api = nullptr;
   api::GroupApi& groups() override {

@@ -16,6 +16,7 @@
 #include "engine/cluster/data_half.h"
 #include "engine/cluster/log_poller.h"
 #include "engine/cluster/producer_id_block.h"
+#include "engine/cluster/security_admin.h"
 #include "engine/cluster/topic_admin.h"
 #include "engine/groups/coordinator.h"
 #include "engine/log/follower.h"
@@ -82,6 +83,7 @@ class ClusterCore {
   rt::Task<api::Outcome> expire_broker(NodeId node, MonoTime deadline);
 
   TopicAdmin& topics() { return topics_; }
+  SecurityAdmin& security() { return security_; }
   ProducerIdBlock& producer_ids() { return producer_ids_; }
   Coordinator& groups() { return groups_; }
 
@@ -118,6 +120,7 @@ class ClusterCore {
   Upkeep upkeep_;
   Coordinator groups_;
   TopicAdmin topics_;
+  SecurityAdmin security_{follower_, proposer_};
   ProducerIdBlock producer_ids_;
   bool log_open_ = false;
   bool serving_ = false;

@@ -57,6 +57,7 @@ class ClusterCoreTest : public ::testing::Test {
 
   void start(const std::string& host) {
     Options options;
+    options.found_with_rights = host == "a";
     options.endpoints.push_back({"PLAINTEXT", "plaintext", host, 9092});
     options.maintenance.truncate_entries_min = 1;
     options.maintenance.log_grace = 1s;
@@ -99,6 +100,16 @@ TEST_F(ClusterCoreTest, creates_grows_and_deletes_topics) {
   EXPECT_EQ(core().state().topic(id)->partitions, 3);
   ASSERT_TRUE(get(core().topics().delete_topics({id}, soon())).front().ok());
   EXPECT_EQ(core().state().topic(id), nullptr);
+}
+
+TEST_F(ClusterCoreTest, keeps_security_records_and_the_founders_choice_across_a_restart) {
+  using enum api::SecurityKind;
+  const api::SecurityChange first{.writes = {{credential, "k", "v"}}, .guards = {{credential, 0}}};
+  EXPECT_TRUE(get(core().security().change(first, soon())).ok());
+  restart();
+  EXPECT_TRUE(core().security().records(rights).contains(api::kRightsChecked));
+  EXPECT_EQ(core().security().records(credential), (api::SecurityRecords{{"k", "v"}}));
+  EXPECT_EQ(get(core().security().change(first, soon())).refusal, api::Refusal::guard_mismatch);
 }
 
 TEST_F(ClusterCoreTest, serves_a_classic_member_and_expires_it) {

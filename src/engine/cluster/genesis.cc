@@ -17,6 +17,7 @@ BytesChain genesis_entry(const GenesisParts& parts, const Options& options) {
       options.cluster_id.empty() ? parts.random.id128<Uuid>().hex() : options.cluster_id;
   genesis.feature_level = narrow<std::int16_t>(options.feature_level.value);
   genesis.shard_count = 1;
+  genesis.check_rights = options.found_with_rights;
   genesis.created_ms = parts.loop.wall_now().value;
   state::CommandGroup group;
   group.commands.push_back({state::command::Genesis::kType, encode_body(genesis)});

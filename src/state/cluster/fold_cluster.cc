@@ -21,6 +21,10 @@ void fold_genesis(FoldContext& context, const command::Genesis& command, Verdict
     meta.created_ms = command.created_ms;
     meta.level = FeatureLevel(narrow<std::uint16_t>(command.feature_level));
   });
+  if (!command.check_rights) return;
+  context.ledger().edit(
+      context.tables.security.of(api::SecurityKind::rights),
+      [](SecurityUnit& unit, EditKey edit) { unit.write(edit, api::kRightsChecked, ""); });
 }
 
 void fold(FoldContext&, const command::Genesis&, Verdict& verdict) {

@@ -36,6 +36,7 @@ enum class SectionKind : std::uint16_t {
   compacted = 53,
   resume_points = 54,
   segments_with_ended = 55,
+  security = 60,
 };
 /// Sections are written in this order.
 inline constexpr std::array kSectionKinds = {
@@ -58,6 +59,7 @@ inline constexpr std::array kSectionKinds = {
     SectionKind::compacted,
     SectionKind::resume_points,
     SectionKind::segments_with_ended,
+    SectionKind::security,
 };
 /// The first kinds are written even if they are empty.
 inline bool always_written(SectionKind kind) { return kind <= SectionKind::sequences; }

@@ -8,6 +8,7 @@
 #include "state/limits.h"
 #include "state/snapshot/format.h"
 #include "state/snapshot/group_codec.h"
+#include "state/snapshot/security_codec.h"
 #include "state/snapshot/snapshot.h"
 #include "state/snapshot/unit_codec.h"
 
@@ -72,6 +73,7 @@ class Loader {
     WEIR_TRY(read(SectionKind::group_offsets, &Loader::add_group_offset));
     WEIR_TRY(read(SectionKind::clock, &Loader::add_clock));
     WEIR_TRY(read(SectionKind::digest_votes, &Loader::add_digest_votes));
+    WEIR_TRY(read(SectionKind::security, &Loader::add_security));
     if (!tables_.meta.live()) return corrupt("has no single values");
     if (partitions_read_ != tables_.partitions.used()) return corrupt("lacks partitions");
     if (!accounts_.settled()) return corrupt("objects hold more bytes alive than spans name");
@@ -199,6 +201,8 @@ class Loader {
     return counted &&
            resources.restore(tables_.ledger, read.key, std::move(read.configs), read.version);
   }
+
+  bool add_security(serial::Reader& in) { return restore_security_unit(in, tables_); }
 
   bool add_topic(serial::Reader& in) {
     api::TopicInfo topic = read_topic(in);

@@ -5,6 +5,7 @@
 #include "codec/crc32c.h"
 #include "state/snapshot/format.h"
 #include "state/snapshot/group_codec.h"
+#include "state/snapshot/security_codec.h"
 #include "state/snapshot/snapshot.h"
 #include "state/snapshot/unit_codec.h"
 
@@ -113,6 +114,8 @@ class SnapshotWriter::Impl final : public SnapshotSink {
       write_unit(next_unit(SectionKind::digest_votes), at, votes);
     for (const auto& [key, configs] : tables_.resources.all())
       write_unit(next_unit(SectionKind::resource_configs), key, configs);
+    for (const SecurityUnit& unit : tables_.security.all())
+      if (unit.live()) write_unit(next_unit(SectionKind::security), unit);
   }
 
   void write(const Topic& unit) { write_unit(next_unit(SectionKind::topics), unit.info()); }
