@@ -14,6 +14,7 @@
 #include "app/file_limit.h"
 #include "app/machine.h"
 #include "app/ring_dump.h"
+#include "app/security.h"
 #include "app/start_retry.h"
 #include "app/storage.h"
 #include "base/metrics.h"
@@ -114,6 +115,7 @@ class BrokerProcess {
   std::unique_ptr<Storage> storage_;
   engine::PeerWatch peers_;
   std::unique_ptr<engine::ClusterEngine> engine_;
+  std::unique_ptr<Security> security_;
   std::unique_ptr<broker::Broker> broker_;
   std::unique_ptr<broker::Server> server_;
   std::unique_ptr<admin::AdminServer> admin_;
@@ -147,6 +149,7 @@ Result<void> BrokerProcess::bind() {
   if (!bound) return std::unexpected(bound.error());
   bound_ = std::move(*bound);
   engine_options_ = engine_options(options_, version_);
+  engine_options_.found_with_rights = has_sign_in(options_);
   engine_options_.maintenance = maintenance_options(options_, kafka_, memory_of(options_));
   for (std::size_t i = 0; i < bound_.size(); ++i) {
     rt::Endpoint at = bound_[i].listener->local();
@@ -230,14 +233,9 @@ rt::Task<Result<void>> BrokerProcess::start() {
   if (admin_) admin_->add_ring(engine_->decisions());
   watches_.spawn(reserve_->watch([this](const auto& report) { note_space(report); }));
   WEIR_CO_TRY(co_await retry_.run(kStartMax, [this](MonoTime by) { return engine_->start(by); }));
-  broker_ = std::make_unique<broker::Broker>(broker::BrokerParts{.engine = *engine_,
-                                                                 .workers = workers_,
-                                                                 .random = random_,
-                                                                 .memory = memory_,
-                                                                 .metrics = metrics_,
-                                                                 .log = logger_,
-                                                                 .given = kafka_},
-                                             broker::handlers::handler_table());
+  const broker::BrokerParts parts{*engine_, workers_, random_, memory_, metrics_, logger_, kafka_};
+  security_ = std::make_unique<Security>(parts, options_);
+  broker_ = std::make_unique<broker::Broker>(security_->parts(), broker::handlers::handler_table());
   server_ = std::make_unique<broker::Server>(*broker_, server_options_, lanes_, std::move(bound_));
   co_await rt::resume_on(*lanes_.front());
   server_->start();
@@ -370,6 +368,7 @@ rt::Task<Result<int>> BrokerProcess::run() {
   // Buffers in the cache are counted by pools that live longer than the engine.
   server_.reset();
   broker_.reset();
+  security_.reset();
   admin_.reset();
   set_ring_to_dump(nullptr);
   engine_.reset();

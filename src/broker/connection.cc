@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "broker/access/denial.h"
 #include "broker/memory_budget.h"
 #include "broker/zone_hint.h"
 #include "serial/reader.h"
@@ -279,6 +280,8 @@ rt::Task<void> Connection::serve_slot(Slot* slot) {
   line_.begin(slot->place);
   turns_.notify_all();
   Reply reply = co_await slot->row->handle(lane_.broker, slot->context, std::move(slot->body));
+  if (slot->context.denied_by)
+    reply = co_await confirm_denial(lane_.broker, slot->context, std::move(reply));
   slot->ended = lane_.loop.now();
   slot->context.metrics.handled->observe(micros(slot->ended - slot->began));
   if (reply.hold.empty() && reply.frame.size() > slot->context.work.bytes() + kSlotBytes)

@@ -84,8 +84,8 @@ struct RequestContext {
   std::size_t bytes = 0;
   /// A quota makes the client wait this long after the answer (KIP-219).
   mutable Duration throttle{};
-  /// The request has been denied something; only the engine's loop uses this.
-  mutable bool denied = false;
+  /// If the request was denied something, the version of the rights that did so first.
+  mutable std::optional<std::uint64_t> denied_by;
   /// The request holds this share of the pool *work* (request_room.h).
   PoolHold work;
 

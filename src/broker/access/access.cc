@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/access/audit_log.h"
+#include "broker/access/denial.h"
 #include "broker/deadlines.h"
 
 namespace weir::broker {
@@ -15,8 +16,11 @@ bool Access::allows(Operation operation, Resource resource) const {
 
 KafkaError Access::check(Operation operation, Resource resource) const {
   if (allows(operation, resource)) return KafkaError::none;
-  if (AuditLog* audit = broker_.audit(); audit && !std::exchange(context_.denied, true))
-    audit->denied(context_, operation, resource, [&] { return rule(operation, resource); });
+  if (!context_.denied_by) {
+    context_.denied_by = rights_version(broker_.engine().security());
+    if (AuditLog* audit = broker_.audit())
+      audit->denied(context_, operation, resource, [&] { return rule(operation, resource); });
+  }
   switch (resource.type) {
     case ResourceType::topic: return KafkaError::topic_authorization_failed;
     case ResourceType::group: return KafkaError::group_authorization_failed;

@@ -1,6 +1,6 @@
 // Authorizer: the one function that decides whether a client may do something.
 //
-// Handlers ask through `Access`. Tests: access_test.cc, acl_authorizer_test.cc.
+// Handlers ask through `Access`. Tests: access_test.cc.
 #pragma once
 
 #include <string>

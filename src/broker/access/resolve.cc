@@ -59,6 +59,11 @@ void TopicView::visit(std::string_view from,
   });
 }
 
+bool TopicView::hides(TopicId id) const {
+  const api::TopicInfo* topic = catalog().topic(id);
+  return topic != nullptr && !access_.allows_topic(right_, topic->name);
+}
+
 std::string TopicView::colliding_with(std::string_view name) const {
   return colliding_topic(catalog(), name);
 }

@@ -56,6 +56,8 @@ class TopicView {
   /// Visits the allowed topics in name order, beginning at `from`, until `visitor` returns false.
   void visit(std::string_view from,
              const std::function<bool(const api::TopicInfo&)>& visitor) const;
+  /// Whether the topic exists and a list must leave it out.
+  bool hides(TopicId id) const;
   /// Returns the name of a topic that differs from `name` only in '.' and '_', or an empty string.
   std::string colliding_with(std::string_view name) const;
 

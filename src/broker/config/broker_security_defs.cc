@@ -6,6 +6,8 @@ namespace weir::broker::config {
 using namespace checks;
 
 constexpr ConfigDef kBrokerSecurityRows[] = {
+    {"allow.everyone.if.no.acl.found", ConfigType::boolean, "false", any(), Change::never, "",
+     "Whether this broker allows everything on resources that no ACL names."},
     {"alter.config.policy.class.name", ConfigType::class_name, nullptr, any(), Change::never, "",
      "Java class that judges config changes. Not supported."},
     {"authorizer.class.name", ConfigType::string, "", any(), Change::never, "",
@@ -185,6 +187,8 @@ constexpr ConfigDef kBrokerSecurityRows[] = {
      "Password of the trust store."},
     {"ssl.truststore.type", ConfigType::string, "JKS", any(), Change::per_broker, "",
      "Format of the trust store."},
+    {"super.users", ConfigType::string, nullptr, any(), Change::never, "",
+     "Principals, separated by ';', to whom this broker allows everything."},
 };
 Defs broker_security_defs() { return kBrokerSecurityRows; }
 

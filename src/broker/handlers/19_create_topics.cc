@@ -138,6 +138,8 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
       continue;
     }
     out.topic_id = ids[i];
+    if (!request.validate_only)
+      access.note_change({Operation::create, Resource::topic(out.name), "created"});
     if (context.version < 5) continue;
     const KafkaError denied = access.check(Operation::describe_configs, Resource::topic(out.name));
     out.topic_config_error_code = context.code_of(

@@ -115,8 +115,12 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
       victims, [](const Victim& victim) { return std::pair(victim.id, victim.name); },
       [](Victim& first, Victim&) { first.refuse(KafkaError::invalid_request, kNamedTwice); });
   if (config::broker_boolean(broker.config_sources(), "delete.topic.enable")) {
-    co_await identify(Access(broker, context, deadline), victims);
+    const Access access(broker, context, deadline);
+    co_await identify(access, victims);
     co_await remove(broker, victims, deadline);
+    for (const Victim& victim : victims)
+      if (victim.good())
+        access.note_change({Operation::remove, Resource::topic(victim.name), "deleted"});
   } else {
     const KafkaError error =
         context.version < 3 ? KafkaError::invalid_request : KafkaError::topic_deletion_disabled;

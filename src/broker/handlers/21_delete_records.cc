@@ -64,6 +64,11 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
       out.error_code =
           context.code_of(outcome.failure ? to_kafka(ApiClass::admin, outcome.failure->code)
                                           : to_kafka(ApiClass::admin, outcome.refusal));
+    if (outcome.ok())
+      Access(broker, context)
+          .note_change({Operation::remove, Resource::topic(response.topics[places[i].first].name),
+                        "partition " + std::to_string(out.partition_index) + " starts at " +
+                            std::to_string(out.low_watermark)});
   }
   co_return response;
 }

@@ -21,9 +21,10 @@ using Response = wire::InitProducerIdResponse;
 KafkaError check_right(const Access& access, const Request& request) {
   if (request.transactional_id)
     return access.check(Operation::write, Resource::transactional_id(*request.transactional_id));
-  const bool allowed = access.allows(Operation::idempotent_write, Resource::cluster()) ||
-                       access.allows(Operation::write, Resource::any_topic());
-  return allowed ? KafkaError::none : KafkaError::cluster_authorization_failed;
+  if (access.allows(Operation::idempotent_write, Resource::cluster()) ||
+      access.allows(Operation::write, Resource::any_topic()))
+    return KafkaError::none;
+  return access.check(Operation::idempotent_write, Resource::cluster());
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {

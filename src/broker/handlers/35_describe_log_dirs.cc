@@ -47,7 +47,7 @@ using AskedTopic = Request::DescribableLogDirTopic;
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
                           AnswerRoom& room) {
   const Access access(broker, context);
-  if (!access.allows(Operation::describe, Resource::cluster()))
+  if (access.check(Operation::describe, Resource::cluster()) != KafkaError::none)
     co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed)};
   const TopicView topics(access, TopicRight::on_cluster(Operation::describe));
   if (request.topics)

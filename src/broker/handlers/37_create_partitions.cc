@@ -79,6 +79,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     out.name = request.topics[i].name;
     out.error_code = context.code_of(problems[i].error);
     if (problems[i].error != KafkaError::none) out.error_message = std::move(problems[i].message);
+    if (problems[i].error == KafkaError::none && !request.validate_only)
+      Access(broker, context)
+          .note_change({Operation::alter, Resource::topic(out.name),
+                        "grown to " + std::to_string(request.topics[i].count) + " partitions"});
   }
   co_return response;
 }

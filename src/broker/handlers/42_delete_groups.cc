@@ -33,6 +33,9 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   for (std::size_t i = 0; i < errors.size(); ++i) {
     KafkaError error = errors[i];
     if (error == KafkaError::none) error = error_of(context, outcomes[next++]);
+    if (error == KafkaError::none)
+      Access(broker, context)
+          .note_change({Operation::remove, Resource::group(request.groups_names[i]), "deleted"});
     response.results.push_back(
         {.group_id = std::move(request.groups_names[i]), .error_code = context.code_of(error)});
   }

@@ -58,7 +58,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const Access access(
       broker, context,
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0)));
-  if (!access.allows(Operation::alter, Resource::cluster()))
+  if (access.check(Operation::alter, Resource::cluster()) != KafkaError::none)
     co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed),
                        .error_message = kForbiddenText};
   using Topic = Request::ReassignableTopic;

@@ -16,7 +16,7 @@ using Response = wire::ListPartitionReassignmentsResponse;
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request) {
   const Access access(broker, context);
-  if (!access.allows(Operation::describe, Resource::cluster()))
+  if (access.check(Operation::describe, Resource::cluster()) != KafkaError::none)
     co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed),
                        .error_message = kForbiddenText};
   Response response;

@@ -45,11 +45,13 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     for (const AskedPartition& partition : asked)
       if (partition.error == KafkaError::none) partitions.push_back(partition.at);
   const auto outcomes = co_await broker.engine().offsets().delete_offsets(
-      std::move(request.group_id), std::move(partitions), deadline);
+      request.group_id, std::move(partitions), deadline);
   if (!outcomes.empty() && concerns_whole_group(outcomes.front())) {
     response.error_code = context.code_of(error_of(context, outcomes.front()));
     co_return response;
   }
+  if (std::ranges::any_of(outcomes, &api::Outcome::ok))
+    access.note_change({Operation::remove, Resource::group(request.group_id), "offsets deleted"});
   std::size_t next = 0;
   for (std::size_t t = 0; t < resolved.size(); ++t) {
     auto& topic = response.topics.emplace_back();

@@ -61,7 +61,7 @@ Partition answer(const Broker& broker, const RequestContext& context, const Plac
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   const Access access(broker, context);
-  if (!access.allows(Operation::describe, Resource::cluster()))
+  if (access.check(Operation::describe, Resource::cluster()) != KafkaError::none)
     co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed),
                        .error_message = kForbiddenText};
   const Result<void> barrier = co_await access.barrier();

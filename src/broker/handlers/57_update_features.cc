@@ -69,11 +69,16 @@ Verdict check_all(const Broker& broker, const Request& request) {
   return {};
 }
 
-rt::Task<Verdict> raise_level(Broker& broker, std::int16_t level, MonoTime deadline) {
+rt::Task<Verdict> raise_level(Access access, std::int16_t level, MonoTime deadline) {
+  const Broker& broker = access.broker();
   if (broker.engine().feature_level().value == level) co_return Verdict();
   const api::Outcome outcome = co_await broker.engine().raise_feature_level(
       FeatureLevel(static_cast<std::uint16_t>(level)), deadline);
-  if (outcome.ok()) co_return Verdict();
+  if (outcome.ok()) {
+    access.note_change(
+        {Operation::alter, Resource::cluster(), "feature level " + std::to_string(level)});
+    co_return Verdict();
+  }
   if (outcome.failure)
     co_return Verdict{to_kafka(ApiClass::admin, outcome.failure->code), outcome.failure->message};
   co_return Verdict{KafkaError::feature_update_failed,
@@ -86,7 +91,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const MonoTime deadline =
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
   const Access access(broker, context, deadline);
-  if (!access.allows(Operation::alter, Resource::cluster()))
+  if (access.check(Operation::alter, Resource::cluster()) != KafkaError::none)
     co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed),
                        .error_message = kForbiddenText};
   const Result<void> barrier = co_await access.barrier();
@@ -96,7 +101,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   if (verdict.error == KafkaError::none && !request.validate_only)
     for (const Update& update : request.feature_updates)
       if (update.feature == kWeirFeature)
-        verdict = co_await raise_level(broker, update.max_version_level, deadline);
+        verdict = co_await raise_level(access, update.max_version_level, deadline);
   Response response;
   response.error_code = context.code_of(verdict.error);
   response.error_message.reset();

@@ -25,7 +25,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     response.error_message = std::move(message);
     return response;
   };
-  if (!Access(broker, context).allows(Operation::alter, Resource::cluster()))
+  if (Access(broker, context).check(Operation::alter, Resource::cluster()) != KafkaError::none)
     co_return say(KafkaError::cluster_authorization_failed, kForbiddenText);
   if (node == broker.engine().node_id())
     co_return say(KafkaError::invalid_request,
@@ -33,7 +33,12 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const api::Outcome outcome =
       co_await broker.engine().expire_broker(node, deadline_of(context.api_key, context.arrived));
   response.error_message.reset();
-  if (outcome.ok()) co_return response;
+  if (outcome.ok()) {
+    Access(broker, context)
+        .note_change({Operation::alter, Resource::cluster(),
+                      "broker " + std::to_string(node.value) + " unregistered"});
+    co_return response;
+  }
   if (outcome.failure)
     co_return say(to_kafka(ApiClass::admin, outcome.failure->code), outcome.failure->message);
   if (outcome.refusal == api::Refusal::not_found)

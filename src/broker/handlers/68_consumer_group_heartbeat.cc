@@ -11,6 +11,7 @@
 
 #include "api/consumer_groups.h"
 #include "api/limits.h"
+#include "broker/access/resolve.h"
 #include "broker/config/group_settings.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
@@ -74,7 +75,7 @@ KafkaError check_rights(const Access& access, const Request& request) {
   const KafkaError denied = access.check(Operation::read, Resource::group(request.group_id));
   if (denied != KafkaError::none || !request.subscribed_topic_names) return denied;
   for (const std::string& name : *request.subscribed_topic_names)
-    if (!access.allows(Operation::describe, Resource::topic(name)))
+    if (access.check(Operation::describe, Resource::topic(name)) != KafkaError::none)
       return KafkaError::topic_authorization_failed;
   return KafkaError::none;
 }
@@ -144,9 +145,12 @@ api::ConsumerHeartbeat heartbeat_of(const RequestContext& context, Request& requ
   return out;
 }
 
-void fill(const api::PartitionList& assignment, Response& response) {
+/// An expression may have matched topics that the member may not know of; those are left out.
+void fill(const Access& access, const api::PartitionList& assignment, Response& response) {
+  const TopicView view(access, Operation::describe);
   auto& topics = response.assignment.emplace().topic_partitions;
   for (const api::PartitionRef& at : assignment) {
+    if (view.hides(at.topic)) continue;
     if (topics.empty() || topics.back().topic_id != at.topic)
       topics.push_back({.topic_id = at.topic, .partitions = {}});
     topics.back().partitions.push_back(at.partition.value);
@@ -200,7 +204,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   response.member_id = request.member_id;
   response.member_epoch = answer.epoch;
   response.heartbeat_interval_ms = settings.heartbeat_interval_ms;
-  if (answer.assignment) fill(*answer.assignment, response);
+  if (answer.assignment) fill(Access(broker, context), *answer.assignment, response);
   co_return response;
 }
 

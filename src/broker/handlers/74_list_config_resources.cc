@@ -60,7 +60,7 @@ void list(const Access& access, api::ConfigResource kind, Response& response) {
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   const Access access(broker, context);
-  if (!access.allows(Operation::describe_configs, Resource::cluster()))
+  if (access.check(Operation::describe_configs, Resource::cluster()) != KafkaError::none)
     co_return Response{.error_code = context.code_of(KafkaError::cluster_authorization_failed)};
   Response response;
   std::vector<std::int8_t> types = request.resource_types;

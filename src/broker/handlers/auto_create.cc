@@ -54,6 +54,8 @@ rt::Task<CreationErrors> auto_create(const Access& access, const TopicView& exis
   const auto outcomes = co_await broker.engine().create_topics(std::move(topics), deadline);
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     const api::CreateTopicOutcome& outcome = outcomes[i];
+    if (outcome.ok())
+      access.note_change({Operation::create, Resource::topic(asked[i]), "created on first use"});
     if (outcome.ok() || outcome.refusal == api::Refusal::topic_exists) continue;
     errors[asked[i]] = outcome.failure ? to_kafka(ApiClass::metadata, outcome.failure->code)
                                        : to_kafka(ApiClass::metadata, outcome.refusal);

@@ -209,6 +209,14 @@ rt::Task<std::vector<api::AlterConfig>> compute(const ConfigView& view,
   co_return out;
 }
 
+/// Values may be passwords, so only the keys are named.
+void note_change(const Access& access, const Alteration& alteration) {
+  std::string what = alteration.replace ? "configs replaced:" : "configs changed:";
+  for (const ConfigChange& change : alteration.changes) what.append(" ").append(change.key);
+  const auto kind = static_cast<api::ConfigResource>(alteration.type);
+  access.note_change({Operation::alter_configs, guard_of_configs(kind, alteration.name), what});
+}
+
 }  // namespace
 
 rt::Task<ConfigView> resolve_configs(Access access, Operation operation) {
@@ -261,6 +269,8 @@ rt::Task<void> alter_all(Access access, std::vector<Alteration>& alterations, bo
         item->refuse(to_kafka(ApiClass::admin, outcome.failure->code), outcome.failure->message);
       else if (outcome.refusal != api::Refusal::none)
         item->refuse(to_kafka(ApiClass::admin, outcome.refusal), refusal_text(outcome.refusal));
+      else
+        note_change(access, *item);
       return true;
     });
   }

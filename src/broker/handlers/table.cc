@@ -24,6 +24,9 @@ const HandlerTable& handler_table() {
       {21, Order::writes, delete_records},
       {22, Order::writes, init_producer_id},
       {23, Order::reads, offset_for_leader_epoch},
+      {29, Order::reads, describe_acls},
+      {30, Order::writes, create_acls},
+      {31, Order::writes, delete_acls},
       {32, Order::reads, describe_configs},
       {33, Order::writes, alter_configs},
       {34, Order::reads, alter_replica_log_dirs},
@@ -46,6 +49,7 @@ const HandlerTable& handler_table() {
       {72, Order::reads, push_telemetry},
       {74, Order::reads, list_config_resources},
       {75, Order::reads, describe_topic_partitions},
+      {10000, Order::writes, manage_rights},
   };
   static constexpr HandlerTable kTable{.rows = kRows, .refuse_api_versions = refuse_api_versions};
   return kTable;

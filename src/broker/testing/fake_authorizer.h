@@ -20,9 +20,11 @@ class FakeAuthorizer final : public Authorizer {
 
   bool allows(const RequestContext&, Operation operation, Resource resource) const override {
     constexpr std::array kOperations = {
-        "read",     "write",          "create",           "delete",        "alter",
-        "describe", "cluster_action", "describe_configs", "alter_configs", "idempotent_write"};
-    constexpr std::array kTypes = {" topic ", " group ", " cluster", " transactional_id "};
+        "read",          "write",          "create",           "delete",        "alter",
+        "describe",      "cluster_action", "describe_configs", "alter_configs", "idempotent_write",
+        "create_tokens", "describe_tokens"};
+    constexpr std::array kTypes = {
+        " topic ", " group ", " cluster", " transactional_id ", " delegation_token ", " user "};
     std::string question =
         kOperations.at(std::to_underlying(operation) - std::to_underlying(Operation::read));
     question +=

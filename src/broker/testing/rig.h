@@ -49,6 +49,8 @@ struct RigOptions {
   std::function<api::Engine&(rt::sim::SimNode&)> make_engine;
   std::uint64_t seed = 1;
   const Authorizer* authorizer = nullptr;
+  /// May add parts that need the others. What it adds must outlive the rig.
+  std::function<void(BrokerParts&)> complete;
 };
 
 class Rig;

@@ -5,20 +5,25 @@
 
 namespace weir::broker::testing {
 
+inline BrokerParts completed(const RigOptions& options, BrokerParts parts) {
+  if (options.complete) options.complete(parts);
+  return parts;
+}
+
 inline Rig::Rig(const HandlerTable& table, RigOptions options)
     : world(options.seed),
       node(world.start_node({.host = "broker"})),
       given(std::move(options.given)),
       engine(node.loop()),
       memory(options.memory, node.loop()),
-      broker({.engine = options.make_engine ? options.make_engine(node) : engine,
-              .workers = node.workers(),
-              .random = node.random(),
-              .memory = memory,
-              .metrics = metrics,
-              .log = log,
-              .given = given,
-              .authorizer = options.authorizer},
+      broker(completed(options, {.engine = options.make_engine ? options.make_engine(node) : engine,
+                                 .workers = node.workers(),
+                                 .random = node.random(),
+                                 .memory = memory,
+                                 .metrics = metrics,
+                                 .log = log,
+                                 .given = given,
+                                 .authorizer = options.authorizer}),
              table) {
   std::vector<rt::Loop*> lanes;
   for (int i = 0; i < options.lanes; ++i) lanes.push_back(&node.make_loop());

@@ -9,6 +9,15 @@ namespace {
 constexpr Duration kRetryPause = 2s;
 /// A client that asked so recently may ask again.
 constexpr Duration kAtWork = 30s;
+/// A user or a right that was taken away is gone on every broker within about this time.
+constexpr Duration kSecurityPause = 4s;
+
+bool has_security(const state::State& state) {
+  using enum api::SecurityKind;
+  return state.security_version(rights) + state.security_version(credential) +
+             state.security_version(quota) + state.security_version(token) >
+         0;
+}
 }  // namespace
 
 /// A damaged entry can be passed while a peer lives that folded it before it was damaged: that
@@ -87,6 +96,7 @@ Duration LogPoller::pause() const {
   if (parts_.membership.alone())
     pace =
         parked || parts_.membership.has_witness() ? options_.poll_alone : options_.poll_alone * 2;
+  if (has_security(parts_.follower.state())) pace = std::min(pace, kSecurityPause);
   // A broker with peers reads the log anyway when it vouches.
   return std::min(pace, options_.session_timeout / (parts_.membership.alone() ? 3 : 2));
 }
