@@ -45,6 +45,7 @@ include(cmake/Generated.cmake)
 # What each layer links from outside; docs/dependencies.md says why.
 set(WEIR_EXTERNAL_codec isal zstd lz4 snappy z)
 set(WEIR_EXTERNAL_crypto crypto)
+set(WEIR_EXTERNAL_auth idn)
 set(WEIR_EXTERNAL_broker re2)
 set(WEIR_EXTERNAL_engine re2)
 set(WEIR_EXTERNAL_rt_asio Threads::Threads)

@@ -1,0 +1,48 @@
+// The record of a credential, as docs/formats/security.md describes it. The keys were computed with
+// Python's hashlib.
+#include <gtest/gtest.h>
+
+#include "auth/credential.h"
+#include "auth/fields.h"
+
+namespace weir::auth {
+namespace {
+
+TEST(CredentialRecord, has_the_documented_bytes) {
+  Credential credential = credential_of_password({.salt = "salt"}, Secret("pencil")).value();
+  credential.serial = 7;
+  EXPECT_EQ(to_hex(as_bytes(credential_key({"al", ScramMechanism::sha256}))), "0002616c000131");
+  EXPECT_EQ(to_hex(as_bytes(credential_value(credential))),
+            "000137000434303936000473616c740040"
+            "bbe88bb3da86e31a73f27e22045265cdefdf54e8cfda386a4085f1fcd0221524"
+            "7a5421e304f8f1ea5e669c170719628487629be044923a77b1400577f202cb22");
+}
+
+TEST(CredentialRecord, is_read_back_with_both_forms_of_a_password) {
+  const Salting salting{.mechanism = ScramMechanism::sha512, .salt = "salt"};
+  const std::string value =
+      credential_value(credential_of_password(salting, Secret("\u2168")).value());
+  const Credential read = parse_credential(ScramMechanism::sha512, value).value();
+  EXPECT_EQ(read.keys.size(), 2u);
+  EXPECT_EQ(credential_value(read), value);
+  const std::string key = credential_key({"al", ScramMechanism::sha512});
+  EXPECT_EQ(parse_credential_key(key).value().user, "al");
+  EXPECT_EQ(parse_credential_key(key).value().mechanism, ScramMechanism::sha512);
+}
+
+TEST(CredentialRecord, is_nothing_if_a_field_makes_no_sense) {
+  const std::string keys(64, 'k');
+  const auto parses = [](std::initializer_list<std::string_view> fields) {
+    return parse_credential(ScramMechanism::sha256, join_fields(fields)).has_value();
+  };
+  EXPECT_TRUE(parses({"1", "4096", "s", keys}));
+  EXPECT_FALSE(parses({"1", "4096", "s"}));
+  EXPECT_FALSE(parses({"-1", "4096", "s", keys}));
+  EXPECT_FALSE(parses({"1", "4294971392", "s", keys}));
+  EXPECT_FALSE(parses({"1", "4096", "", keys}));
+  EXPECT_FALSE(parses({"1", "4096", "s", ""}));
+  EXPECT_FALSE(parse_credential_key(join_fields({"al", "3"})));
+}
+
+}  // namespace
+}  // namespace weir::auth
