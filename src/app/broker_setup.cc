@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "app/machine.h"
+#include "app/security.h"
 #include "base/units.h"
 #include "broker/config/config_def.h"
 #include "cli/option_table.h"
@@ -61,6 +62,7 @@ std::string host_name() {
 
 Result<void> check_setup(const BrokerOptions& options, Logger& logger) {
   WEIR_TRY(check_kafka_options(options));
+  WEIR_TRY(sign_in_options(options, kafka_values(options)));
   WEIR_TRY(check_memory(options));
   if (options.inline_bytes_max > engine::kInlineBytesMax)
     logger.warn("inline_bytes_lowered",

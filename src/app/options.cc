@@ -68,8 +68,8 @@ Result<ListenOption> parse_listen(const cli::Setting& setting) {
     text.remove_prefix(scheme + 3);
   }
   // Refused here rather than ignored: a listener that looks safe and is not would be worse.
-  if (listener.protocol != Protocol::plaintext)
-    return wrong(setting, "needs TLS or SASL, which this version does not have; use plaintext://");
+  if (listener.protocol == Protocol::ssl || listener.protocol == Protocol::sasl_ssl)
+    return wrong(setting, "needs TLS, which this version does not have");
   Result<rt::Endpoint> endpoint = client::parse_endpoint(text);
   if (!endpoint) return with_context(endpoint.error(), setting.source);
   listener.at = std::move(*endpoint);

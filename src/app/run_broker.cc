@@ -235,6 +235,7 @@ rt::Task<Result<void>> BrokerProcess::start() {
   WEIR_CO_TRY(co_await retry_.run(kStartMax, [this](MonoTime by) { return engine_->start(by); }));
   const broker::BrokerParts parts{*engine_, workers_, random_, memory_, metrics_, logger_, kafka_};
   security_ = std::make_unique<Security>(parts, options_);
+  security_->start();
   broker_ = std::make_unique<broker::Broker>(security_->parts(), broker::handlers::handler_table());
   server_ = std::make_unique<broker::Server>(*broker_, server_options_, lanes_, std::move(bound_));
   co_await rt::resume_on(*lanes_.front());
@@ -340,7 +341,9 @@ rt::Task<void> BrokerProcess::stop() {
     admin_->set_engine(nullptr);
     co_await admin_->stop();
   }
+  if (security_) security_->stop();
   co_await stop_engine_and_storage(deadline);
+  if (security_) co_await security_->join();
   co_await draining.join();
   // Listeners that no server took over die on the loop that they belong to.
   co_await rt::resume_on(*lanes_.front());

@@ -7,19 +7,28 @@
 #include "broker/access/acl_authorizer.h"
 #include "broker/access/audit_log.h"
 #include "broker/broker.h"
+#include "broker/sign_in/sign_in.h"
 
 namespace weir::app {
 
 /// Whether clients must sign in with SASL on any listener.
 bool has_sign_in(const BrokerOptions& options);
+/// Errors: invalid_argument, with the remedy.
+Result<broker::SignInOptions> sign_in_options(const BrokerOptions& options,
+                                              const broker::config::StaticValues& given);
 
 class Security {
  public:
-  /// All that `parts` refers to outlives this object, as do `options`.
+  /// All that `parts` refers to outlives this object, as do `options`, which have been checked.
   Security(const broker::BrokerParts& parts, const BrokerOptions& options);
 
   /// Returns the parts that were given, completed by those of security.
   const broker::BrokerParts& parts() const { return parts_; }
+
+  /// Begins the work in the background. `join` ends soon after `stop`, or when the engine stops.
+  void start();
+  void stop();
+  rt::Task<void> join();
 
  private:
   void warn_of_unchecked_rights() const;
@@ -28,6 +37,7 @@ class Security {
   const BrokerOptions& options_;
   broker::AuditLog audit_;
   broker::AclAuthorizer authorizer_;
+  broker::SignIn sign_in_;
 };
 
 }  // namespace weir::app

@@ -6,30 +6,24 @@
 
 #include "broker/access/denial.h"
 #include "broker/memory_budget.h"
-#include "broker/zone_hint.h"
-#include "serial/reader.h"
-#include "wire/api_table.h"
-#include "wire/request_header.h"
+#include "broker/sign_in/limits.h"
+#include "broker/sign_in/session.h"
 
 namespace weir::broker {
 namespace {
 
-constexpr std::int16_t kProduceKey = 0;
-constexpr std::int16_t kApiVersionsKey = 18;
-/// The first slots of a connection are free, so that a full pool stops no client. Each further slot
-/// is charged to the pool *work*.
-constexpr std::size_t kUncountedSlots = 2;
-constexpr std::size_t kSlotBytes = std::size_t{8} << 10;
 /// While memory is short, a peer whose answers hold some must take a piece of them in this time.
 constexpr Duration kStalledAnswerMax = 10s;
 /// Large answers are written in pieces, to tell a slow peer from one that reads nothing.
 constexpr std::size_t kWritePieceBytes = std::size_t{1} << 20;
 
-std::uint64_t micros(Duration d) {
+}  // namespace
+
+Connection::~Connection() = default;
+
+std::uint64_t Connection::micros(Duration d) {
   return static_cast<std::uint64_t>(std::max<Duration>(d, 0ns) / 1us);
 }
-
-}  // namespace
 
 Connection::Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std::string listener,
                        std::uint64_t number)
@@ -38,6 +32,7 @@ Connection::Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std
       info_(lane.broker.loop(), &lane.loop),
       fsm_(lane.options.frame_bytes_max),
       last_activity_(lane.loop.now()),
+      reads_from_(last_activity_),
       ready_(lane.loop),
       turns_(lane.loop),
       room_(lane.loop),
@@ -46,6 +41,7 @@ Connection::Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std
   info_.number = number;
   info_.listener = std::move(listener);
   info_.peer = stream_->peer();
+  session_ = Session::open(lane.broker, info_);
 }
 
 rt::Task<void> Connection::run() {
@@ -91,12 +87,16 @@ void Connection::close() {
 void Connection::fail_connection(std::string_view why) {
   if (closing_) return;
   lane_.metrics.closed_for_cause.add();
-  lane_.peer_log.closed(lane_.loop.now(), info_.peer, info_.listener, why);
+  if (!why.empty()) lane_.peer_log.closed(lane_.loop.now(), info_.peer, info_.listener, why);
   close();
 }
 
 void Connection::enforce_deadlines(MonoTime now) {
   if (closing_) return;
+  if (session_ && session_->is_cut_off()) return fail_connection("its credential was deleted");
+  // Port probes are not worth a log line.
+  if (is_late_to_sign_in(now))
+    return peer_has_sent_ ? fail_connection("no sign-in in time") : close();
   if (fill_deadline_ != MonoTime{} && now >= fill_deadline_)
     return fail_connection("request not sent in time");
   // Its reservation is for bytes that do not come, and others have bytes to send.
@@ -107,10 +107,15 @@ void Connection::enforce_deadlines(MonoTime now) {
     return fail_connection("answer not read in time");
   if (withholds_memory(now)) return fail_connection("answer not read while others lack memory");
   if (slots_.empty() && fill_deadline_ == MonoTime{} &&
-      now - last_activity_ >= lane_.options.idle_max) {
+      now - std::max(last_activity_, reads_from_) >= lane_.options.idle_max) {
     // No log line: this is how well-behaved clients end.
     close();
   }
+}
+
+bool Connection::is_late_to_sign_in(MonoTime now) const {
+  return session_ && !session_->state().has_signed_in() && !session_is_busy_ &&
+         now - reads_from_ >= kSignInMax;
 }
 
 /// A finished answer counts even if it only waits behind a fetch that is parked for minutes.
@@ -132,157 +137,21 @@ void Connection::count_memory(Slot& slot, std::size_t bytes) {
   if (pool.used() > pool.bytes_max()) lane_.broker.memory().note_shortage(lane_.loop.now());
 }
 
-rt::Task<void> Connection::read_loop() {
-  while (!closing_ && !draining_) {
-    FrameFsm::Step step = fsm_.next();
-    switch (step.what) {
-      case FrameFsm::Do::read:
-        if (!co_await read_step(step.into)) co_return close();
-        break;
-      case FrameFsm::Do::reserve: {
-        MemoryPool* pool = co_await admit_frame(step.bytes);
-        if (pool == nullptr) co_return;
-        fsm_.provide(Buffer::make(step.bytes, pool));
-        break;
-      }
-      case FrameFsm::Do::frame:
-        fill_deadline_ = {};
-        if (!accept_frame(std::move(step.frame))) co_return;
-        break;
-      case FrameFsm::Do::fail: co_return queue_close(std::string(to_string(step.problem)));
-    }
-  }
-}
-
-rt::Task<bool> Connection::read_step(MutableBytes into) {
-  const bool fresh = !fsm_.inside_frame();
-  Result<std::size_t> n = co_await stream_->read_some(into);
-  if (!n || *n == 0 || closing_ || (draining_ && !peer_has_sent_)) co_return false;
-  peer_has_sent_ = true;
-  last_activity_ = lane_.loop.now();
-  if (fresh) frame_began_ = last_activity_;
-  lane_.metrics.bytes_in.add(*n);
-  fsm_.received(*n);
-  co_return true;
-}
-
-rt::Task<MemoryPool*> Connection::admit_frame(std::size_t bytes) {
-  MemoryBudget& memory = lane_.broker.memory();
-  if (bytes > memory.request_bytes_max()) {
-    queue_close("the request is larger than half of --memory; send less at once, or raise that");
-    co_return nullptr;
-  }
-  while (!closing_ &&
-         (!line_.admits(bytes) || (slots_.size() >= kUncountedSlots && memory.work_is_crowded())))
-    co_await room_.wait();
-  if (closing_) co_return nullptr;
-  MemoryPool* pool = co_await reserve_frame(bytes);
-  if (pool == nullptr) {
-    queue_close("no memory for the request");
-    co_return nullptr;
-  }
-  if (closing_) {
-    pool->release(bytes);
-    co_return nullptr;
-  }
-  fill_deadline_ = lane_.loop.now() + kFillGrace + (bytes / kFillBytesPerSecond) * 1s;
-  co_return pool;
-}
-
-rt::Task<MemoryPool*> Connection::reserve_frame(std::size_t bytes) {
-  MemoryBudget& memory = lane_.broker.memory();
-  if (memory.in.try_reserve(bytes)) co_return &memory.in.pool();
-  const std::optional<std::int16_t> key = fsm_.api_key();
-  if (key && *key != kProduceKey && bytes <= kSmallRequestBytesMax &&
-      memory.in_small.try_reserve(bytes))
-    co_return &memory.in_small;
-  const MonoTime deadline = lane_.loop.now() + kReserveWaitMax;
-  if (co_await memory.in.reserve(lane_.loop, bytes, deadline)) co_return &memory.in.pool();
-  co_return nullptr;
-}
-
-bool Connection::accept_frame(SharedBytes frame) {
-  serial::Reader reader(frame);
-  const std::int16_t key = reader.int16("api_key");
-  const std::int16_t version = reader.int16("api_version");
-  return accept_request(key, version, std::move(frame));
-}
-
-bool Connection::accept_request(std::int16_t key, std::int16_t version, SharedBytes frame) {
-  const HandlerRow* row = lane_.broker.table().find(key);
-  const wire::ApiInfo* api = wire::find_api(key);
-  if (row == nullptr || api == nullptr) {
-    queue_close("unknown api key " + std::to_string(key));
-    return false;
-  }
-  const bool served = api->serves(version);
-  if (!served && key != kApiVersionsKey) {
-    queue_close("unsupported version " + std::to_string(version) + " of " + std::string(api->name));
-    return false;
-  }
-  const RequestLine::Request request{.api_key = key, .order = row->order, .bytes = frame.size()};
-  serial::Reader reader(frame);
-  wire::RequestHeader header;
-  if (!decode(header, reader, api->request_header_version(version)) && served) {
-    queue_close("undecodable request header: " + reader.error().message);
-    return false;
-  }
-  const ApiMetrics& metrics = lane_.metrics.of(key);
-  auto slot = std::make_unique<Slot>(info_, metrics);
-  RequestContext& context = slot->context;
-  context.api_key = key;
-  context.version = version;
-  context.correlation_id = header.correlation_id;
-  context.client_id = std::move(header.client_id);
-  if (context.client_id) context.zone = zone_of_client_id(*context.client_id);
-  (context.zone ? lane_.metrics.zone_hits : lane_.metrics.zone_misses).add();
-  context.arrived = lane_.loop.now();
-  context.bytes = request.bytes;
-  if (slots_.size() >= kUncountedSlots)
-    count_memory(*slot, kSlotBytes + (context.client_id ? context.client_id->size() : 0));
-  slot->row = row;
-  slot->began = frame_began_;
-  if (served) slot->body = frame.slice(reader.position(), reader.remaining());
-  frame_began_ = context.arrived;
-  metrics.requests->add();
-  metrics.received->observe(micros(context.arrived - slot->began));
-  lane_.metrics.requests_in_flight.add(1);
-  slots_.push_back(std::move(slot));
-  frame = {};
-  Slot* queued = slots_.back().get();
-  if (served) {
-    queued->place = line_.add(request);
-    scope_.spawn(serve_slot(queued));
-  } else {
-    queued->reply = lane_.broker.table().refuse_api_versions(lane_.broker.table(), queued->context);
-    queued->place = line_.add_refused(request, queued->reply.frame.size());
-    ready_.notify_all();
-  }
-  return true;
-}
-
-void Connection::queue_close(std::string why) {
-  // The close takes a place in the line, so that earlier requests still get their answers.
-  static constexpr ApiMetrics kUncounted;
-  auto slot = std::make_unique<Slot>(info_, kUncounted);
-  slot->reply = Reply::close(std::move(why));
-  slot->place = line_.add_refused({}, 0);
-  lane_.metrics.requests_in_flight.add(1);
-  fill_deadline_ = {};
-  slots_.push_back(std::move(slot));
-  ready_.notify_all();
-}
-
 rt::Task<void> Connection::serve_slot(Slot* slot) {
   while (!closing_ && !line_.may_begin(slot->place)) co_await turns_.wait();
   // Nothing begins for a client that is gone; what has begun is finished.
   if (closing_) co_return;
   line_.begin(slot->place);
   turns_.notify_all();
-  Reply reply = co_await slot->row->handle(lane_.broker, slot->context, std::move(slot->body));
+  rt::Task<Reply> serving =
+      slot->row != nullptr ? slot->row->handle(lane_.broker, slot->context, std::move(slot->body))
+                           : serve_by_session(slot);
+  Reply reply = co_await std::move(serving);
   if (slot->context.denied_by)
     reply = co_await confirm_denial(lane_.broker, slot->context, std::move(reply));
   slot->ended = lane_.loop.now();
+  if (slot->context.throttle > 0ns)
+    reads_from_ = std::max(reads_from_, slot->ended + slot->context.throttle);
   slot->context.metrics.handled->observe(micros(slot->ended - slot->began));
   if (reply.hold.empty() && reply.frame.size() > slot->context.work.bytes() + kSlotBytes)
     count_memory(*slot, reply.frame.size());
@@ -290,6 +159,20 @@ rt::Task<void> Connection::serve_slot(Slot* slot) {
   line_.finish(slot->place, slot->reply.frame.size());
   ready_.notify_all();
   turns_.notify_all();
+}
+
+rt::Task<Reply> Connection::serve_by_session(Slot* slot) {
+  Reply reply = co_await session_->serve(slot->context, std::move(slot->body));
+  if (session_->state().has_failed()) {
+    const MonoTime due = slot->context.arrived + session_->failure_delay();
+    while (!closing_ && lane_.loop.now() < due) co_await room_.wait_until(due);
+    // The session has written the log line.
+    queue_close({});
+  }
+  fsm_.allow_short_frames(session_->state().expects_raw_token());
+  session_is_busy_ = false;
+  room_.notify_all();
+  co_return reply;
 }
 
 rt::Task<void> Connection::write_loop() {

@@ -8,7 +8,11 @@
 // RequestLine bounds the slots and their answers, the pool *in* bounds the frames, and the lane
 // calls `enforce_deadlines` once a second. The lane owns the connection. `run` ends only when all
 // tasks have ended, so a slot's task may use the connection freely.
-// Tests: server_test.cc, server_drain_test.cc, server_stall_test.cc.
+//
+// The reader (connection_read.cc) pauses for the throttle time of a request once that is served
+// (KIP-219). On a listener with SASL it asks the Session where each request may go.
+// Tests: server_test.cc, server_drain_test.cc, server_stall_test.cc, server_throttle_test.cc,
+// sign_in/sign_in_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -29,6 +33,8 @@
 
 namespace weir::broker {
 
+class Session;
+
 /// What all connections of a lane share.
 struct LaneShared {
   rt::Loop& loop;
@@ -42,6 +48,7 @@ class Connection {
  public:
   Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std::string listener,
              std::uint64_t number);
+  ~Connection();
 
   /// Serves the connection until it is closed and its last task has ended.
   rt::Task<void> run();
@@ -52,13 +59,15 @@ class Connection {
   bool peer_has_sent() const { return peer_has_sent_; }
   /// Closes the socket at once, even if requests are unanswered.
   void close();
-  /// Closes if idle, if a reserved frame is not filled in time, or if the peer does not read.
+  /// Closes if idle, if a reserved frame is not filled in time, if the peer does not read, if it is
+  /// late to sign in, or if its credential is gone.
   void enforce_deadlines(MonoTime now);
 
  private:
   struct Slot {
     Slot(ConnectionInfo& info, const ApiMetrics& api) : context(info, api) {}
     RequestContext context;
+    /// The row is null for a step of SASL, which the session serves.
     const HandlerRow* row = nullptr;
     SharedBytes body;
     RequestLine::Place place{};
@@ -70,7 +79,12 @@ class Connection {
     Reply reply;
   };
 
+  /// A slot is taken to need this much memory.
+  static constexpr std::size_t kSlotBytes = std::size_t{8} << 10;
+  static std::uint64_t micros(Duration d);
+
   rt::Task<void> read_loop();
+  bool waits_for_session() const;
   rt::Task<bool> read_step(MutableBytes into);
   /// Waits until a frame may be read, and returns the pool in which its bytes are reserved. Null
   /// means that reading must stop.
@@ -79,12 +93,17 @@ class Connection {
   /// Returns false if no more requests may be read from this connection.
   bool accept_frame(SharedBytes frame);
   bool accept_request(std::int16_t key, std::int16_t version, SharedBytes frame);
+  void accept_raw_token(SharedBytes token);
+  Slot& add_slot(const RequestLine::Request& request);
+  /// An empty reason is not logged.
   void queue_close(std::string why);
   rt::Task<void> serve_slot(Slot* slot);
+  rt::Task<Reply> serve_by_session(Slot* slot);
   rt::Task<void> write_loop();
   rt::Task<bool> write_ready();
   rt::Task<bool> write_in_pieces(std::vector<Bytes> parts);
   void count_memory(Slot& slot, std::size_t bytes);
+  bool is_late_to_sign_in(MonoTime now) const;
   bool withholds_memory(MonoTime now) const;
   void pop_written(std::size_t count);
   rt::Task<void> cancel_parked();
@@ -94,6 +113,9 @@ class Connection {
   LaneShared& lane_;
   std::unique_ptr<rt::Stream> stream_;
   ConnectionInfo info_;
+  /// The session is null on a listener without SASL.
+  std::unique_ptr<Session> session_;
+  bool session_is_busy_ = false;
   FrameFsm fsm_;
   RequestLine line_;
   /// There is one slot for each request in `line_`, in the same order.
@@ -102,6 +124,9 @@ class Connection {
   bool draining_ = false;
   bool closing_ = false;
   MonoTime last_activity_;
+  /// No frame is begun before this time, and no silence of the peer is counted. It is when the
+  /// connection was opened, or when its last throttle time ends.
+  MonoTime reads_from_;
   MonoTime last_written_{};
   /// The first byte of the frame that is being read arrived at this time.
   MonoTime frame_began_;

@@ -58,7 +58,7 @@ FrameFsm::Step FrameFsm::read_length() {
 
 FrameProblem FrameFsm::check_length(std::int32_t length) const {
   if (length < 0) return FrameProblem::negative;
-  if (static_cast<std::size_t>(length) < kFrameBytesMin) return FrameProblem::too_small;
+  if (static_cast<std::size_t>(length) < frame_bytes_min_) return FrameProblem::too_small;
   if (static_cast<std::size_t>(length) <= frame_bytes_max_) return FrameProblem::none;
   // A person who mixed up ports is helped by the right sentence: a TLS record starts 22, 3.
   const std::string_view start = as_text(Bytes(scratch_).subspan(begin_, 4));

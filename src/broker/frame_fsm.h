@@ -43,6 +43,8 @@ class FrameFsm {
   Step next();
   void received(std::size_t bytes);
   void provide(Buffer buffer);
+  /// A raw token of SASL may be shorter than any request.
+  void allow_short_frames(bool allowed) { frame_bytes_min_ = allowed ? 1 : kFrameBytesMin; }
 
   /// After Do::reserve, returns the frame's API key if it arrived together with the length.
   std::optional<std::int16_t> api_key() const;
@@ -55,6 +57,7 @@ class FrameFsm {
   Step read_length();
   FrameProblem check_length(std::int32_t length) const;
 
+  std::size_t frame_bytes_min_ = kFrameBytesMin;
   std::size_t frame_bytes_max_;
   State state_ = State::length;
   FrameProblem problem_ = FrameProblem::none;

@@ -6,6 +6,7 @@
 #include "wire/alter_configs.h"
 #include "wire/alter_partition_reassignments.h"
 #include "wire/alter_replica_log_dirs.h"
+#include "wire/alter_user_scram_credentials.h"
 #include "wire/api_versions.h"
 #include "wire/consumer_group_describe.h"
 #include "wire/consumer_group_heartbeat.h"
@@ -22,6 +23,7 @@
 #include "wire/describe_producers.h"
 #include "wire/describe_quorum.h"
 #include "wire/describe_topic_partitions.h"
+#include "wire/describe_user_scram_credentials.h"
 #include "wire/elect_leaders.h"
 #include "wire/fetch.h"
 #include "wire/get_telemetry_subscriptions.h"
@@ -35,6 +37,8 @@
 #include "wire/offset_for_leader_epoch.h"
 #include "wire/produce.h"
 #include "wire/push_telemetry.h"
+#include "wire/sasl_authenticate.h"
+#include "wire/sasl_handshake.h"
 #include "wire/unregister_broker.h"
 #include "wire/update_features.h"
 
@@ -228,6 +232,13 @@ inline std::vector<Row> about_security() {
       {call<DescribeAclsResponse>(DescribeAclsRequest{}, 3), {"describe cluster"}},
       {call<CreateAclsResponse>(CreateAclsRequest{.creations = {{}}}, 3), {"alter cluster"}},
       {call<DeleteAclsResponse>(DeleteAclsRequest{.filters = {{}}}, 3), {"alter cluster"}},
+      {call<SaslHandshakeResponse>(SaslHandshakeRequest{}, 1), {}},
+      {call<SaslAuthenticateResponse>(SaslAuthenticateRequest{}, 2), {}},
+      {call<DescribeUserScramCredentialsResponse>(DescribeUserScramCredentialsRequest{}, 0),
+       {"describe cluster"}},
+      {call<AlterUserScramCredentialsResponse>(
+           AlterUserScramCredentialsRequest{.deletions = {{"u", 1}}}, 0),
+       {"alter cluster"}},
       {call<ManageRightsResponse>(ManageRightsRequest{}, 0), {"describe cluster"}},
       {call<ManageRightsResponse>(ManageRightsRequest{.check = 0}, 0), {"alter cluster"}},
   };

@@ -1,0 +1,99 @@
+#include "broker/sign_in/options.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "auth/scram_mechanism.h"
+#include "base/ensure.h"
+#include "broker/config/listener_values.h"
+#include "broker/sign_in/jaas.h"
+#include "broker/sign_in/limits.h"
+
+namespace weir::broker {
+namespace {
+
+/// Reads the options of one listener, or of one of its mechanisms.
+struct OptionReader {
+  const config::StaticValues& given;
+  config::ListenerScope scope;
+
+  bool has(std::string_view key) const {
+    return config::listener_value(given, scope, key) != nullptr;
+  }
+  /// An option that has neither a value nor a default reads as empty.
+  std::string text(std::string_view key) const {
+    const config::ConfigDef* def = config::find_def(config::broker_defs(), key);
+    ENSURE(def != nullptr);
+    if (const std::string* value = config::listener_value(given, scope, key))
+      return config::normal_form(*def, *value);
+    return def->default_value == nullptr ? "" : def->default_value;
+  }
+  /// The start has checked the types of all values.
+  std::int64_t integer(std::string_view key) const {
+    return config::parse_integer(text(key)).value_or(0);
+  }
+  Duration millis(std::string_view key) const {
+    return std::clamp<std::int64_t>(integer(key), 0, kLifetimeMax / 1ms) * 1ms;
+  }
+};
+
+std::unexpected<Error> invalid(std::string why) {
+  return fail(ErrorCode::invalid_argument, std::move(why));
+}
+
+/// Whoever gives these options expects them to decide who gets in, so they are not ignored.
+Result<void> refuse_other_sources_of_users(const OptionReader& options) {
+  WEIR_TRY(refuse_jaas_users(options.text("sasl.jaas.config")));
+  const std::string handler = options.text("sasl.server.callback.handler.class");
+  if (handler.empty() || handler.starts_with("org.apache.kafka.common.security.")) return {};
+  return invalid("sasl.server.callback.handler.class: weir cannot run the Java class " + handler +
+                 "; leave the option out, and add users with `weir user create`");
+}
+
+std::vector<std::string> mechanism_names(const OptionReader& options) {
+  if (options.has("sasl.enabled.mechanisms"))
+    return config::split_list(options.text("sasl.enabled.mechanisms"));
+  return {"SCRAM-SHA-256", "SCRAM-SHA-512", std::string(kPlain)};
+}
+
+Result<SaslListener> read_listener(const config::StaticValues& given, std::string_view name) {
+  const OptionReader options{given, {.listener = name}};
+  const std::int64_t frame_bytes = options.integer("sasl.server.max.receive.size");
+  if (frame_bytes <= 0) return invalid("sasl.server.max.receive.size would let nobody sign in");
+  SaslListener listener{
+      .failure_delay = options.millis("connection.failed.authentication.delay.ms"),
+      .frame_bytes_max = std::min(static_cast<std::size_t>(frame_bytes), kSignInFrameBytesMax)};
+  for (const std::string& mechanism : mechanism_names(options)) {
+    if (mechanism != kPlain && !auth::scram_mechanism_of(mechanism))
+      return invalid("sasl.enabled.mechanisms: weir does not have " + mechanism +
+                     "; there are SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN");
+    const OptionReader own{given, {.listener = name, .mechanism = mechanism}};
+    WEIR_TRY(refuse_other_sources_of_users(own));
+    OfferedMechanism& offered = listener.mechanisms.emplace_back(OfferedMechanism{mechanism});
+    if (const Duration lifetime = own.millis("connections.max.reauth.ms"); lifetime > 0ms)
+      offered.lifetime_max = lifetime;
+  }
+  if (listener.mechanisms.empty())
+    return invalid("sasl.enabled.mechanisms is empty, so nobody could sign in; leave it out");
+  return listener;
+}
+
+}  // namespace
+
+const OfferedMechanism* SaslListener::find(std::string_view mechanism) const {
+  const auto found = std::ranges::find(mechanisms, mechanism, &OfferedMechanism::name);
+  return found == mechanisms.end() ? nullptr : &*found;
+}
+
+Result<SignInOptions> sign_in_options(const config::StaticValues& given,
+                                      const std::vector<std::string>& listeners) {
+  SignInOptions options;
+  for (const std::string& name : listeners) {
+    Result<SaslListener> listener = read_listener(given, name);
+    if (!listener) return with_context(listener.error(), "listener " + name);
+    options.listeners.emplace(name, std::move(*listener));
+  }
+  return options;
+}
+
+}  // namespace weir::broker

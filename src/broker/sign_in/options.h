@@ -1,0 +1,47 @@
+// SignInOptions: which listeners need SASL and on what terms, from Kafka's options.
+//
+// Most options may have the prefix of a listener, and some that of a mechanism as well
+// (docs/security.md). They are read once, at the start. Tests: options_test.cc.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "broker/config/sources.h"
+
+namespace weir::broker {
+
+inline constexpr std::string_view kPlain = "PLAIN";
+
+struct OfferedMechanism {
+  std::string name;
+  /// `connections.max.reauth.ms` limits the sessions of this mechanism.
+  std::optional<Duration> lifetime_max = {};
+};
+
+struct SaslListener {
+  std::vector<OfferedMechanism> mechanisms;
+  /// A failure is answered no sooner than `connection.failed.authentication.delay.ms`.
+  Duration failure_delay{};
+  std::size_t frame_bytes_max = 0;
+
+  /// Returns null unless the mechanism is offered.
+  const OfferedMechanism* find(std::string_view mechanism) const;
+};
+
+struct SignInOptions {
+  std::map<std::string, SaslListener, std::less<>> listeners;
+};
+
+/// `listeners` names those that need SASL. Errors: invalid_argument, with the remedy.
+Result<SignInOptions> sign_in_options(const config::StaticValues& given,
+                                      const std::vector<std::string>& listeners);
+
+}  // namespace weir::broker

@@ -1,0 +1,117 @@
+#include "broker/sign_in/sign_in.h"
+
+#include <utility>
+#include <vector>
+
+#include "broker/sign_in/limits.h"
+#include "broker/sign_in/random_bytes.h"
+
+namespace weir::broker {
+namespace {
+
+using api::SecurityKind;
+
+constexpr std::size_t kNonceBytes = 16;
+/// A person waits for an admin page, which is worth more than the last change of a password.
+constexpr Duration kPageBarrierMax = 1s;
+
+Error store_is_away() { return {ErrorCode::timed_out, "the store did not answer in time"}; }
+
+}  // namespace
+
+SignIn::SignIn(const BrokerParts& parts, SignInOptions options)
+    : engine_(parts.engine),
+      random_(parts.random),
+      options_(std::move(options)),
+      successes_(parts.metrics.counter("weir_sign_ins_total", "Sign-ins that succeeded")),
+      accounts_(engine_.security(), Secret(random_bytes(random_, auth::kDecoyKeyBytes))),
+      barrier_(engine_),
+      turns_(engine_.loop()),
+      passwords_(parts, turns_),
+      stopped_(engine_.loop()),
+      tasks_(engine_.loop()) {}
+
+void SignIn::start() {
+  tasks_.spawn(watch_grants());
+  if (!options_.listeners.empty()) tasks_.spawn(provide_decoy_key());
+}
+
+void SignIn::stop() {
+  stopping_ = true;
+  stopped_.notify_all();
+}
+
+const SaslListener* SignIn::listener(std::string_view name) const {
+  const auto found = options_.listeners.find(name);
+  return found == options_.listeners.end() ? nullptr : &found->second;
+}
+
+rt::Task<Result<bool>> SignIn::check_password(std::string user, Secret password,
+                                              std::string address) {
+  co_await barrier_.catch_up(engine_.loop().now() + kPageBarrierMax);
+  const Result<Identity> identity =
+      co_await check_login({std::move(user), std::move(password)}, std::move(address));
+  if (identity || identity.error().is(ErrorCode::invalid_argument)) co_return identity.has_value();
+  co_return std::unexpected(identity.error());
+}
+
+rt::Task<Result<SignIn::Attempt>> SignIn::begin_attempt() {
+  const MonoTime began = engine_.loop().now();
+  if (!co_await barrier_.catch_up(began + kSignInWaitMax))
+    co_return std::unexpected(store_is_away());
+  co_return Attempt{.began = began, .accounts_version = accounts_.version()};
+}
+
+std::string SignIn::new_nonce() { return to_hex(as_bytes(random_bytes(random_, kNonceBytes))); }
+
+rt::Task<Result<Identity>> SignIn::check_login(auth::Login login, std::string address) {
+  std::vector<Account> known = {accounts_.of_user({login.user, auth::ScramMechanism::sha256}),
+                                accounts_.of_user({login.user, auth::ScramMechanism::sha512})};
+  // A success need not hash for a decoy. A failure does, and so takes as long for any name.
+  if (!known[0].identity && known[1].identity) std::swap(known[0], known[1]);
+  const Result<PasswordChecker::Match> match =
+      co_await passwords_.check({.credentials = {known[0].credential, known[1].credential},
+                                 .password = std::move(login.password),
+                                 .address = std::move(address),
+                                 .deadline = engine_.loop().now() + kSignInWaitMax});
+  if (!match) co_return std::unexpected(match.error());
+  if (*match && known[**match].identity) co_return std::move(*known[**match].identity);
+  co_return fail(ErrorCode::invalid_argument,
+                 known[0].identity ? "wrong password" : "unknown user");
+}
+
+rt::Task<Error> SignIn::confirm(Error refusal, Attempt attempt) {
+  const MonoTime deadline = engine_.loop().now() + kSignInWaitMax;
+  if (!co_await barrier_.prove({.since = attempt.began, .deadline = deadline}))
+    co_return store_is_away();
+  if (accounts_.version() == attempt.accounts_version) co_return refusal;
+  co_return Error{ErrorCode::precondition, refusal.message + ", but users changed meanwhile"};
+}
+
+/// Returns false if the broker stops.
+rt::Task<bool> SignIn::pause(Duration time) {
+  if (!stopping_) co_await stopped_.wait_until(engine_.loop().now() + time);
+  co_return !stopping_;
+}
+
+rt::Task<void> SignIn::watch_grants() {
+  while (co_await pause(kGrantCheckInterval)) accounts_.withdraw_lost_grants();
+}
+
+/// A cluster below feature level 2 has no users yet, and may get them later.
+rt::Task<void> SignIn::provide_decoy_key() {
+  api::SecurityApi& security = engine_.security();
+  while (!security.records(SecurityKind::secret).contains(auth::kDecoyKeyName)) {
+    if (engine_.feature_level() >= FeatureLevel(2)) {
+      const api::Outcome outcome = co_await security.change(
+          {.writes = {{SecurityKind::secret, std::string(auth::kDecoyKeyName),
+                       random_bytes(random_, auth::kDecoyKeyBytes)}},
+           .guards = {{SecurityKind::secret, security.version(SecurityKind::secret)}}},
+          engine_.loop().now() + kChoreMax);
+      if (outcome.ok()) co_return;
+    }
+    if (!co_await pause(kChoreMax)) co_return;
+  }
+}
+
+}  // namespace weir::broker

@@ -1,0 +1,78 @@
+// SignIn: what the sign-ins of all connections share.
+//
+// `app` owns it, and it outlives the server. It lives on the engine's loop, and its functions are
+// called there unless they say otherwise. Its order of life: start, stop, join.
+//
+// A check has one of three ends: an identity, a refusal (invalid_argument), or no decision (any
+// other error), because the store or the workers did not answer. Clients give up on a refusal, so
+// it is never said from a stale state. The messages of these errors are for operators alone: they
+// may say that a user does not exist.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "auth/plain.h"
+#include "broker/broker.h"
+#include "broker/sign_in/accounts.h"
+#include "broker/sign_in/options.h"
+#include "broker/sign_in/paced_barrier.h"
+#include "broker/sign_in/password_checker.h"
+#include "broker/sign_in/work_turns.h"
+#include "rt/scope.h"
+
+namespace weir::broker {
+
+class SignIn {
+ public:
+  /// All that `parts` refers to outlives this object.
+  SignIn(const BrokerParts& parts, SignInOptions options);
+
+  void start();
+  void stop();
+  /// Ends soon after `stop`, or else when the engine stops.
+  rt::Task<void> join() { return tasks_.join(); }
+
+  /// Returns null for a listener without SASL. Any thread may call these two.
+  const SaslListener* listener(std::string_view name) const;
+  void count_success() { successes_.add(); }
+
+  /// Checks a password for the admin pages. Those are needed most while the store is away, so then
+  /// it decides by the users that the broker last saw. Clients of one `address` wait in one line.
+  /// Errors: unavailable, if too many checks are waiting.
+  rt::Task<Result<bool>> check_password(std::string user, Secret password,
+                                        std::string address = {});
+
+  /// One sign-in, from the moment at which it first looks at the state.
+  struct Attempt {
+    MonoTime began;
+    std::uint64_t accounts_version = 0;
+  };
+  /// Brings the state up to date. The account is looked up before the caller suspends again.
+  rt::Task<Result<Attempt>> begin_attempt();
+  Accounts& accounts() { return accounts_; }
+  std::string new_nonce();
+  rt::Task<Result<Identity>> check_login(auth::Login login, std::string address);
+  /// Returns `refusal` if the attempt has seen the current accounts, and otherwise no decision.
+  rt::Task<Error> confirm(Error refusal, Attempt attempt);
+
+ private:
+  rt::Task<bool> pause(Duration time);
+  rt::Task<void> watch_grants();
+  rt::Task<void> provide_decoy_key();
+
+  api::Engine& engine_;
+  rt::Random& random_;
+  const SignInOptions options_;
+  Counter& successes_;
+  Accounts accounts_;
+  PacedBarrier barrier_;
+  WorkTurns turns_;
+  PasswordChecker passwords_;
+  bool stopping_ = false;
+  rt::Event stopped_;
+  rt::Scope tasks_;
+};
+
+}  // namespace weir::broker
