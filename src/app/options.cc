@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/admin_password.h"
 #include "base/ensure.h"
 #include "base/narrow.h"
 #include "base/units.h"
@@ -263,6 +264,9 @@ Result<BrokerOptions> broker_options(const cli::Settings& settings) {
   WEIR_TRY(read_times(settings, options));
   WEIR_TRY(read_kafka_options(settings, options));
   WEIR_TRY(read_names(settings, options));
+  Result<std::optional<Secret>> password = admin_password(settings);
+  if (!password) return std::unexpected(password.error());
+  options.admin_password = std::move(*password);
   if (settings.has("node-id"))
     options.node_id = NodeId(narrow<std::int32_t>(settings.integer("node-id")));
   if (settings.text("identity") == "shared") options.identity = Identity::shared;

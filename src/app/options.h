@@ -12,6 +12,7 @@
 #include "base/ids.h"
 #include "base/log.h"
 #include "base/result.h"
+#include "base/secret.h"
 #include "base/time.h"
 #include "rt/stream.h"
 
@@ -58,6 +59,8 @@ struct BrokerOptions {
   std::vector<AdvertiseOption> advertise;
   /// Without an address, no admin pages are served.
   std::optional<rt::Endpoint> admin;
+  /// With this password, the user `admin` is created in a cluster that has never had a user.
+  std::optional<Secret> admin_password;
   /// The cluster id defaults to that of the store, or to a random one for a new cluster.
   std::optional<std::string> cluster_id;
   std::optional<NodeId> node_id;

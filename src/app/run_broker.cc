@@ -235,6 +235,8 @@ rt::Task<Result<void>> BrokerProcess::start() {
   WEIR_CO_TRY(co_await retry_.run(kStartMax, [this](MonoTime by) { return engine_->start(by); }));
   const broker::BrokerParts parts{*engine_, workers_, random_, memory_, metrics_, logger_, kafka_};
   security_ = std::make_unique<Security>(parts, options_);
+  WEIR_CO_TRY(
+      co_await retry_.run(kStartMax, [this](MonoTime by) { return security_->create_admin(by); }));
   security_->start();
   broker_ = std::make_unique<broker::Broker>(security_->parts(), broker::handlers::handler_table());
   server_ = std::make_unique<broker::Server>(*broker_, server_options_, lanes_, std::move(bound_));

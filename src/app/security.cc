@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "app/admin_password.h"
+#include "broker/sign_in/first_user.h"
+
 namespace weir::app {
 namespace {
 
@@ -35,11 +38,44 @@ Security::Security(const broker::BrokerParts& parts, const BrokerOptions& option
   warn_of_unchecked_rights();
 }
 
-void Security::start() { sign_in_.start(); }
+rt::Task<Result<void>> Security::create_admin(MonoTime deadline) {
+  if (!options_.admin_password) co_return Result<void>();
+  const Result<broker::UserCreation> done =
+      co_await broker::create_user({parts_.engine, parts_.workers, parts_.random},
+                                   {.name = std::string(kAdminUser),
+                                    .password = *options_.admin_password,
+                                    .only_as_first = true},
+                                   deadline);
+  if (!done && !done.error().is(ErrorCode::unsupported))
+    co_return with_context(done.error(), "cannot create the user admin");
+  // The start goes on in an old cluster, because only a running broker can raise its level.
+  if (!done)
+    parts_.log.warn("admin_not_created", {{"advice", done.error().message + ", and start again"}});
+  else if (*done == broker::UserCreation::skipped)
+    parts_.log.info("admin_password_unused", {{"reason", "the cluster has had a user before"}});
+  else
+    parts_.log.info("first_user_created", {{"user", kAdminUser}, {"super_user", "yes"}});
+  co_return Result<void>();
+}
+
+void Security::start() {
+  warn_of_no_way_in();
+  sign_in_.start();
+}
 
 void Security::stop() { sign_in_.stop(); }
 
 rt::Task<void> Security::join() { co_await sign_in_.join(); }
+
+void Security::warn_of_no_way_in() const {
+  std::string advice = "run `weir user create NAME --store URL`";
+  if (parts_.engine.feature_level() < FeatureLevel(2))
+    advice = broker::kUsersNeedLevel;
+  else if (parts_.engine.security().version(api::SecurityKind::credential) == 0)
+    advice += ", or start with WEIR_ADMIN_PASSWORD";
+  for (const std::string& listener : sign_in_.listeners_without_way_in())
+    parts_.log.warn("nobody_can_sign_in", {{"listener", listener}, {"advice", advice}});
+}
 
 /// On Kafka these options mean that rights are checked, so whoever gives them believes that.
 void Security::warn_of_unchecked_rights() const {

@@ -25,6 +25,8 @@ class Security {
   /// Returns the parts that were given, completed by those of security.
   const broker::BrokerParts& parts() const { return parts_; }
 
+  /// Creates the user `admin` if that is asked for and due. It may be called again after an error.
+  rt::Task<Result<void>> create_admin(MonoTime deadline);
   /// Begins the work in the background. `join` ends soon after `stop`, or when the engine stops.
   void start();
   void stop();
@@ -32,6 +34,7 @@ class Security {
 
  private:
   void warn_of_unchecked_rights() const;
+  void warn_of_no_way_in() const;
 
   broker::BrokerParts parts_;
   const BrokerOptions& options_;

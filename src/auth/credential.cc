@@ -37,10 +37,15 @@ Result<void> check_user_name(std::string_view user) {
   return {};
 }
 
-Result<Secret> salt_password(const Salting& salting, const Secret& password) {
-  WEIR_TRY(check_salting(salting));
+Result<void> check_new_password(const Secret& password) {
   if (password.empty() || password.reveal().size() > kPasswordBytesMax)
     return invalid("A password must have 1 to " + std::to_string(kPasswordBytesMax) + " bytes");
+  return {};
+}
+
+Result<Secret> salt_password(const Salting& salting, const Secret& password) {
+  WEIR_TRY(check_salting(salting));
+  WEIR_TRY(check_new_password(password));
   std::vector<Secret> forms{password};
   // A password of nothing but ignorable characters must not let the empty one in.
   if (std::optional<Secret> normal = saslprep(password);

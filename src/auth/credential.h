@@ -43,8 +43,9 @@ struct Credential {
   std::uint64_t serial = 0;
 };
 
-/// Errors: invalid_argument, with a sentence for whoever chose the name.
+/// Errors of these two: invalid_argument, with a sentence for whoever made the choice.
 Result<void> check_user_name(std::string_view user);
+Result<void> check_new_password(const Secret& password);
 
 /// Returns the field `salted_password` of AlterUserScramCredentials. If SASLprep changes the
 /// password, it is two digests long. Only weir understands that; Apache Kafka needs the first

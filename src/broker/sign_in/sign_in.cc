@@ -1,5 +1,7 @@
 #include "broker/sign_in/sign_in.h"
 
+#include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -44,6 +46,18 @@ void SignIn::stop() {
 const SaslListener* SignIn::listener(std::string_view name) const {
   const auto found = options_.listeners.find(name);
   return found == options_.listeners.end() ? nullptr : &found->second;
+}
+
+std::vector<std::string> SignIn::listeners_without_way_in() const {
+  std::set<std::string_view> usable;
+  for (const auto& [key, value] : engine_.security().records(SecurityKind::credential))
+    if (const auto name = auth::parse_credential_key(key))
+      usable.insert({kPlain, to_string(name->mechanism)});
+  const auto is_usable = [&](const OfferedMechanism& each) { return usable.contains(each.name); };
+  std::vector<std::string> closed;
+  for (const auto& [name, listener] : options_.listeners)
+    if (std::ranges::none_of(listener.mechanisms, is_usable)) closed.push_back(name);
+  return closed;
 }
 
 rt::Task<Result<bool>> SignIn::check_password(std::string user, Secret password,

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "auth/plain.h"
 #include "broker/broker.h"
@@ -37,6 +38,9 @@ class SignIn {
   /// Returns null for a listener without SASL. Any thread may call these two.
   const SaslListener* listener(std::string_view name) const;
   void count_success() { successes_.add(); }
+
+  /// Names the listeners on which nobody can sign in, because no user has a fitting credential.
+  std::vector<std::string> listeners_without_way_in() const;
 
   /// Checks a password for the admin pages. Those are needed most while the store is away, so then
   /// it decides by the users that the broker last saw. Clients of one `address` wait in one line.

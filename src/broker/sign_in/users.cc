@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/sign_in/random_bytes.h"
+
 namespace weir::broker {
 
 std::optional<auth::Credential> find_credential(const api::SecurityApi& security,
@@ -27,6 +29,17 @@ api::SecurityChange::Write write_of(const api::SecurityApi& security, std::strin
       present ? present->serial : security.version(api::SecurityKind::credential) + 1;
   return {api::SecurityKind::credential, auth::credential_key(name),
           auth::credential_value(credential)};
+}
+
+rt::Task<std::vector<auth::Credential>> new_credentials(CreationParts parts, Secret password) {
+  std::vector<auth::Credential> credentials;
+  credentials.reserve(auth::kScramMechanisms.size());
+  for (const auth::ScramMechanism mechanism : auth::kScramMechanisms) {
+    const auth::Salting salting{mechanism, random_bytes(parts.random, auth::kSaltBytes)};
+    const auto hash = [&] { return auth::credential_of_password(salting, password).value(); };
+    credentials.push_back(co_await rt::run_blocking(parts.engine.loop(), parts.workers, hash));
+  }
+  co_return credentials;
 }
 
 }  // namespace weir::broker

@@ -6,9 +6,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "api/engine.h"
 #include "api/security.h"
 #include "auth/credential.h"
+#include "rt/random.h"
+#include "rt/workers.h"
 
 namespace weir::broker {
 
@@ -26,5 +30,13 @@ bool has_user(const api::SecurityApi& security, std::string_view user);
 /// must be valid.
 api::SecurityChange::Write write_of(const api::SecurityApi& security, std::string_view user,
                                     auth::Credential credential);
+
+struct CreationParts {
+  api::Engine& engine;
+  rt::Workers& workers;
+  rt::Random& random;
+};
+/// Makes a credential for each mechanism, on the workers. The password must be valid.
+rt::Task<std::vector<auth::Credential>> new_credentials(CreationParts parts, Secret password);
 
 }  // namespace weir::broker

@@ -1,0 +1,86 @@
+"""Sign-in on the real program, with librdkafka as the client. tests/compat has the other libraries."""
+import struct
+
+from harness import installs
+from harness.broker import BAD_LOG, free_port
+from harness.case import BrokerCase
+from harness.kcat import Kcat, KcatError
+from harness.process import SECONDS_MAX, Process
+from harness.raw import Connection, text
+
+SASL_HANDSHAKE, SASL_AUTHENTICATE, ALTER_CREDENTIALS = 17, 36, 51
+# SASLprep would change this password, and librdkafka sends it as it is.
+PASSWORD = "cafe\u0301,=\u2168"
+
+
+class SignInCase(BrokerCase):
+    needs = (installs.kcat,)
+
+    def launch(self, *options, **environment):
+        """A broker whose `sasl` is the address of a second listener."""
+        address = f"127.0.0.1:{free_port()}"
+        broker = Process(self, f"file://{self.fleet.work}/store", "--listen", f"sasl_plaintext://{address}", *options,
+                         environment=environment)
+        broker.sasl = address
+        return broker
+
+    def start(self, *options, **environment):
+        return self.launch(*options, **environment).until_readyz()
+
+    def end(self, broker):
+        self.assertEqual(broker.end(), 0)
+        self.assertNotRegex(broker.log(), BAD_LOG)
+        self.assertNotIn(PASSWORD, broker.log())
+
+    def kcat(self, broker, *words, mechanism="SCRAM-SHA-256", password=PASSWORD, data=b""):
+        return Kcat().run("-b", broker.sasl, "-X", "security.protocol=SASL_PLAINTEXT", "-X", f"sasl.mechanism={mechanism}",
+                          "-X", "sasl.username=admin", "-X", f"sasl.password={password}", *words, data=data)
+
+    def offer(self, broker, mechanism, token):
+        """A new connection, and the error code with which its one token was answered."""
+        connection = self.enterContext(Connection(broker.sasl))
+        connection.post(SASL_HANDSHAKE, 1, text(mechanism))
+        self.assertEqual(connection.answer()[:2], b"\0\0")
+        connection.post(SASL_AUTHENTICATE, 1, struct.pack(">i", len(token.encode())) + token.encode())
+        return connection, struct.unpack_from(">h", connection.answer())[0]
+
+
+class Passwords(SignInCase):
+    def test_the_first_user_signs_in_with_each_mechanism_and_may_do_everything(self):
+        broker = self.start(WEIR_ADMIN_PASSWORD=PASSWORD)
+        for mechanism in ("SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"):
+            self.kcat(broker, "-P", "-t", "t", "-p", "0", mechanism=mechanism, data=mechanism.encode())
+        self.assertEqual(self.kcat(broker, "-C", "-t", "t", "-p", "0", "-c", "3", "-q"), b"SCRAM-SHA-256\nSCRAM-SHA-512\nPLAIN\n")
+        with self.assertRaisesRegex(KcatError, "invalid credentials"):
+            self.kcat(broker, "-L", "-m", "1", password="wrong")
+        self.assertIn("AUTHORIZATION_FAILED", broker.weir("topic", "create", "anonymous", check=False))
+        self.assertNotIn("warn", broker.log())
+        self.end(broker)
+
+    def test_the_password_counts_once_and_may_come_from_a_file(self):
+        path = self.fleet.work / "password"
+        path.write_text(PASSWORD + "\n")
+        self.end(self.start(WEIR_ADMIN_PASSWORD_FILE=str(path)))
+        broker = self.start(WEIR_ADMIN_PASSWORD="another")
+        self.assertEqual(self.offer(broker, "PLAIN", f"\0admin\0{PASSWORD}")[1], 0)
+        self.assertEqual(self.offer(broker, "PLAIN", "\0admin\0another")[1], 58)
+
+    def test_a_deleted_user_is_cut_off_on_another_broker(self):
+        one, other = self.start(WEIR_ADMIN_PASSWORD=PASSWORD), self.start()
+        admin, _ = self.offer(one, "PLAIN", f"\0admin\0{PASSWORD}")
+        idle, error = self.offer(other, "PLAIN", f"\0admin\0{PASSWORD}")
+        self.assertEqual(error, 0)
+        # The request deletes the credential for SCRAM-SHA-256, which PLAIN tries first.
+        admin.post(ALTER_CREDENTIALS, 0, b"\0" + b"\2\6admin\1\0" + b"\1\0")
+        self.assertTrue(idle.closed_by_peer())
+        self.assertIn("its credential was deleted", other.log())
+
+    def test_a_broker_without_a_way_in_says_so(self):
+        self.assertRegex(self.start().log(), "nobody_can_sign_in listener=SASL_PLAINTEXT .*WEIR_ADMIN_PASSWORD")
+
+    def test_a_jaas_list_of_users_is_refused_before_the_store_is_touched(self):
+        broker = self.launch("--set", 'sasl.jaas.config=PlainLoginModule required user_al="hunter2";')
+        self.assertEqual(broker.child.wait(SECONDS_MAX), 2)
+        self.assertIn("weir user create al", broker.log())
+        self.assertNotIn("hunter2", broker.log())
+        self.assertFalse((self.fleet.work / "store").exists())
