@@ -45,10 +45,11 @@ include(cmake/Generated.cmake)
 # What each layer links from outside; docs/dependencies.md says why.
 set(WEIR_EXTERNAL_codec isal zstd lz4 snappy z)
 set(WEIR_EXTERNAL_crypto crypto)
-set(WEIR_EXTERNAL_auth idn)
+set(WEIR_EXTERNAL_auth idn re2)
 set(WEIR_EXTERNAL_broker re2)
 set(WEIR_EXTERNAL_engine re2)
 set(WEIR_EXTERNAL_rt_asio Threads::Threads)
+set(WEIR_EXTERNAL_rt_tls ssl crypto)
 set(WEIR_EXTERNAL_http Threads::Threads pugixml)
 set(WEIR_EXTERNAL_http_curl curl)
 # Only programs choose an allocator; sanitizers bring their own.

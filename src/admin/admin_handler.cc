@@ -102,6 +102,8 @@ void AdminHandler::update_gauges(const Snapshot& snapshot) {
 }
 
 rt::Task<http::Response> AdminHandler::handle(const http::Request& request) {
+  if (std::optional<http::Response> refusal = co_await sources_.door.refusal(request))
+    co_return std::move(*refusal);
   if (!is_known(request.path))
     co_return http::Response{.status = 404, .body = "no such page; / lists them\n"};
   if (request.method != "GET" && request.method != "HEAD")

@@ -13,11 +13,13 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/door.h"
 #include "api/engine.h"
 #include "base/decision_ring.h"
 #include "base/memory_pool.h"
 #include "base/metrics.h"
 #include "http/server.h"
+#include "rt/tls/context.h"
 
 namespace weir::admin {
 
@@ -28,6 +30,9 @@ struct AdminSources {
   std::vector<const DecisionRing*> rings = {};
   /// What keeps the broker from starting, or nothing. Called on the server's loop; may be empty.
   std::function<std::string()> start_trouble = {};
+  Door door = {};
+  /// With this context the pages are served over TLS.
+  const rt::tls::CurrentContext* tls = nullptr;
 };
 
 class AdminHandler final : public http::Handler {

@@ -1,5 +1,7 @@
 #include "admin/admin_server.h"
 
+#include "rt/tls/network.h"
+
 namespace weir::admin {
 
 Result<std::unique_ptr<AdminServer>> AdminServer::start(rt::Loop& loop, rt::Network& network,
@@ -12,6 +14,8 @@ Result<std::unique_ptr<AdminServer>> AdminServer::start(rt::Loop& loop, rt::Netw
                     ", maybe another weir; --admin localhost:0 takes any free port, --admin off "
                     "serves no admin pages");
   if (!listener) return with_context(listener.error(), "admin");
+  sources.door.on_loopback = is_loopback_address((*listener)->local().host);
+  if (sources.tls != nullptr) *listener = rt::tls::with_tls(std::move(*listener), *sources.tls);
   std::unique_ptr<AdminServer> server(
       new AdminServer(loop, std::move(*listener), std::move(sources), log));
   server->server_.start();

@@ -137,9 +137,12 @@ class AdminServerTest : public testing::Test {
     pool_.try_reserve(100);
     ring_.record(MonoTime(Duration(7)), DecisionKind::propose, {.a = 11, .b = 2}, "first");
     ring_.record(MonoTime(Duration(9)), DecisionKind::entry_won, {.a = 11}, "second");
-    auto server =
-        AdminServer::start(broker_.loop(), broker_.network(), {"broker", 9093},
-                           {.metrics = metrics_, .pools = {&pool_}, .rings = {&ring_}}, log_);
+    auto server = AdminServer::start(broker_.loop(), broker_.network(), {"broker", 9093},
+                                     {.metrics = metrics_,
+                                      .pools = {&pool_},
+                                      .rings = {&ring_},
+                                      .door = {.access = PageAccess::anyone}},
+                                     log_);
     EXPECT_TRUE(server);
     server_ = std::move(*server);
     std::vector<api::Status> table(2);

@@ -8,8 +8,10 @@
 
 #include "app/machine.h"
 #include "app/security.h"
+#include "app/tls_settings.h"
 #include "base/units.h"
 #include "broker/config/config_def.h"
+#include "broker/config/listener_values.h"
 #include "cli/option_table.h"
 #include "engine/limits.h"
 
@@ -37,15 +39,43 @@ std::string advice_for_unknown(std::string_view name) {
   return "did you mean " + std::string(meant) + "?";
 }
 
+/// Takes `listener.name.NAME.` and a mechanism off an option's name. Returns nothing if there is no
+/// such listener.
+std::optional<std::string_view> without_listener(const BrokerOptions& options,
+                                                 std::string_view name) {
+  if (!name.starts_with("listener.name.")) return name;
+  std::vector<std::string_view> listeners = {kAdminListener};
+  listeners.reserve(1 + options.listen.size());
+  for (const ListenOption& listener : options.listen) listeners.push_back(listener.name);
+  for (const std::string_view listener : listeners) {
+    for (const char* mechanism : {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", ""}) {
+      const std::string prefix = broker::config::prefix_of({listener, mechanism});
+      if (name.starts_with(prefix)) return name.substr(prefix.size());
+    }
+  }
+  return std::nullopt;
+}
+
+bool may_differ_by_listener(std::string_view key) {
+  return key.starts_with("ssl.") || key.starts_with("sasl.") || key == "connections.max.reauth.ms";
+}
+
 /// A typing error must not become a broker that silently runs with defaults.
 Result<void> check_kafka_options(const BrokerOptions& options) {
   for (const KafkaOption& option : options.kafka) {
+    const std::optional<std::string_view> key = without_listener(options, option.name);
+    if (!key || (*key != option.name && !may_differ_by_listener(*key)))
+      return fail(
+          ErrorCode::invalid_argument,
+          option.source + ": \"" + option.name + "\" " +
+              (key ? "cannot be set for one listener; only the options of TLS and SASL can"
+                   : "names no listener of this broker; names are written in lower case here"));
     const broker::config::ConfigDef* def =
-        broker::config::find_def(broker::config::broker_defs(), option.name);
+        broker::config::find_def(broker::config::broker_defs(), *key);
     if (!def)
-      return fail(ErrorCode::invalid_argument,
-                  option.source + ": there is no Kafka broker option \"" + option.name + "\"; " +
-                      advice_for_unknown(option.name));
+      return fail(ErrorCode::invalid_argument, option.source +
+                                                   ": there is no Kafka broker option \"" +
+                                                   option.name + "\"; " + advice_for_unknown(*key));
     std::string problem = broker::config::value_problem(*def, option.value);
     if (!problem.empty()) return fail(ErrorCode::invalid_argument, option.source + ": " + problem);
   }
@@ -80,6 +110,14 @@ broker::config::StaticValues kafka_values(const BrokerOptions& options) {
   for (const KafkaOption& option : options.kafka)
     values.insert_or_assign(option.name, option.value);
   return values;
+}
+
+admin::Door admin_door(const BrokerOptions& options) {
+  admin::Door door{.access = options.admin_access, .hosts = options.admin_hosts};
+  door.hosts.insert(door.hosts.end(), {host_name(), options.admin->host});
+  for (const AdvertiseOption& advertised : options.advertise)
+    door.hosts.push_back(advertised.at.host);
+  return door;
 }
 
 api::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption& listen,

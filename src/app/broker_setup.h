@@ -25,4 +25,7 @@ broker::config::StaticValues kafka_values(const BrokerOptions& options);
 api::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption& listen,
                                 const rt::Endpoint& bound);
 
+/// Returns who may read the admin pages, and by which names. It has no judge yet.
+admin::Door admin_door(const BrokerOptions& options);
+
 }  // namespace weir::app

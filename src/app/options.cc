@@ -3,129 +3,17 @@
 #include <algorithm>
 
 #include "app/admin_password.h"
+#include "app/option_reading.h"
 #include "base/ensure.h"
 #include "base/narrow.h"
 #include "base/units.h"
 #include "broker/limits.h"
 #include "cli/settings.h"
-#include "client/bootstrap.h"
 
 namespace weir::app {
 namespace {
 
 constexpr std::size_t kClusterIdBytesMax = 255;
-
-std::unexpected<Error> wrong(const cli::Setting& setting, std::string_view what) {
-  return fail(ErrorCode::invalid_argument,
-              setting.source + ": '" + setting.text + "' " + std::string(what));
-}
-
-bool is_name(std::string_view text) {
-  if (text.empty()) return false;
-  for (char c : text)
-    if (!(c >= 'A' && c <= 'Z') && !(c >= 'a' && c <= 'z') && !(c >= '0' && c <= '9') && c != '_' &&
-        c != '-' && c != '.')
-      return false;
-  return true;
-}
-
-std::string upper_case(std::string_view text) {
-  std::string upper(text);
-  for (char& c : upper)
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  return upper;
-}
-
-std::optional<Protocol> protocol_of(std::string_view text) {
-  for (Protocol protocol :
-       {Protocol::plaintext, Protocol::ssl, Protocol::sasl_plaintext, Protocol::sasl_ssl})
-    if (upper_case(to_string(protocol)) == upper_case(text)) return protocol;
-  return std::nullopt;
-}
-
-/// Takes "NAME=" off the front; empty if there is none.
-std::string take_name(std::string_view& text) {
-  std::size_t equals = text.find('=');
-  if (equals == std::string_view::npos) return {};
-  std::string name(text.substr(0, equals));
-  text.remove_prefix(equals + 1);
-  return name;
-}
-
-Result<ListenOption> parse_listen(const cli::Setting& setting) {
-  std::string_view text = setting.text;
-  ListenOption listener;
-  bool named = text.find('=') != std::string_view::npos;
-  listener.name = take_name(text);
-  if (named && !is_name(listener.name))
-    return wrong(setting, "has a listener name with other characters than letters, digits, _ . -");
-  if (std::size_t scheme = text.find("://"); scheme != std::string_view::npos) {
-    std::optional<Protocol> protocol = protocol_of(text.substr(0, scheme));
-    if (!protocol)
-      return wrong(
-          setting,
-          "has an unknown protocol; there are plaintext, ssl, sasl_plaintext and sasl_ssl");
-    listener.protocol = *protocol;
-    text.remove_prefix(scheme + 3);
-  }
-  // Refused here rather than ignored: a listener that looks safe and is not would be worse.
-  if (listener.protocol == Protocol::ssl || listener.protocol == Protocol::sasl_ssl)
-    return wrong(setting, "needs TLS, which this version does not have");
-  Result<rt::Endpoint> endpoint = client::parse_endpoint(text);
-  if (!endpoint) return with_context(endpoint.error(), setting.source);
-  listener.at = std::move(*endpoint);
-  if (!named) listener.name = upper_case(to_string(listener.protocol));
-  return listener;
-}
-
-Result<void> read_listeners(const cli::Settings& settings, BrokerOptions& options) {
-  for (const cli::Setting& setting : settings.all("listen")) {
-    Result<ListenOption> listener = parse_listen(setting);
-    if (!listener) return std::unexpected(listener.error());
-    for (const ListenOption& other : options.listen)
-      if (other.name == listener->name)
-        return wrong(setting, "is a second listener named " + listener->name +
-                                  "; give each a name, as in NAME=HOST:PORT");
-    options.listen.push_back(std::move(*listener));
-  }
-  return {};
-}
-
-Result<void> read_advertised(const cli::Settings& settings, BrokerOptions& options) {
-  for (const cli::Setting& setting : settings.all("advertise")) {
-    std::string_view text = setting.text;
-    AdvertiseOption advertise{.listener = take_name(text)};
-    if (advertise.listener.empty()) {
-      if (options.listen.size() != 1)
-        return wrong(setting, "does not say for which listener; write NAME=HOST:PORT");
-      advertise.listener = options.listen.front().name;
-    }
-    bool known = false;
-    for (const ListenOption& listener : options.listen)
-      known |= listener.name == advertise.listener;
-    if (!known) return wrong(setting, "names no listener; --listen lists them");
-    for (const AdvertiseOption& other : options.advertise)
-      if (other.listener == advertise.listener)
-        return wrong(setting, "is a second advertised address of one listener");
-    Result<rt::Endpoint> endpoint = client::parse_endpoint(text);
-    if (!endpoint) return with_context(endpoint.error(), setting.source);
-    // Port 0 here means the port that was bound, for tests and containers.
-    if (endpoint->host.empty() || endpoint->host == "*")
-      return wrong(setting, "is no address that a client could connect to");
-    advertise.at = std::move(*endpoint);
-    options.advertise.push_back(std::move(advertise));
-  }
-  return {};
-}
-
-Result<void> read_admin(const cli::Settings& settings, BrokerOptions& options) {
-  const cli::Setting& setting = settings.one("admin");
-  if (setting.text == "off") return {};
-  Result<rt::Endpoint> endpoint = client::parse_endpoint(setting.text);
-  if (!endpoint) return with_context(endpoint.error(), setting.source);
-  options.admin = std::move(*endpoint);
-  return {};
-}
 
 Result<void> read_kafka_options(const cli::Settings& settings, BrokerOptions& options) {
   for (const cli::Setting& setting : settings.all("set")) {
@@ -191,11 +79,6 @@ Result<void> read_times(const cli::Settings& settings, BrokerOptions& options) {
   return {};
 }
 
-std::optional<std::string> text_of(const cli::Settings& settings, std::string_view name) {
-  if (!settings.has(name)) return std::nullopt;
-  return settings.text(name);
-}
-
 }  // namespace
 
 std::string_view to_string(Protocol protocol) {
@@ -256,13 +139,11 @@ Result<BrokerOptions> broker_options(const cli::Settings& settings) {
   BrokerOptions options;
   options.store_url = settings.text("store");
   options.log_url = text_of(settings, "log");
-  WEIR_TRY(read_listeners(settings, options));
-  WEIR_TRY(read_advertised(settings, options));
-  WEIR_TRY(read_admin(settings, options));
   WEIR_TRY(read_flush(settings, options));
   WEIR_TRY(read_sizes(settings, options));
   WEIR_TRY(read_times(settings, options));
   WEIR_TRY(read_kafka_options(settings, options));
+  WEIR_TRY(read_ports(settings, options));
   WEIR_TRY(read_names(settings, options));
   Result<std::optional<Secret>> password = admin_password(settings);
   if (!password) return std::unexpected(password.error());
@@ -278,14 +159,14 @@ Result<BrokerOptions> broker_options(const cli::Settings& settings) {
 }
 
 std::string ready_line(const std::vector<ReadyListener>& listeners,
-                       const std::optional<rt::Endpoint>& admin) {
+                       const std::optional<rt::Endpoint>& admin, std::string_view admin_scheme) {
   std::string line = "weir ready";
   for (const ReadyListener& listener : listeners)
     line.append(" listen=")
         .append(to_string(listener.protocol))
         .append("://")
         .append(listener.at.text());
-  if (admin) line.append(" admin=http://").append(admin->text());
+  if (admin) line.append(" admin=").append(admin_scheme).append("://").append(admin->text());
   return line;
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/door.h"
 #include "base/ids.h"
 #include "base/log.h"
 #include "base/result.h"
@@ -25,6 +26,9 @@ namespace weir::app {
 enum class Protocol : std::uint8_t { plaintext, ssl, sasl_plaintext, sasl_ssl };
 /// Spells the protocol as a listener's URL does: "plaintext".
 std::string_view to_string(Protocol protocol);
+inline bool has_tls(Protocol protocol) {
+  return protocol == Protocol::ssl || protocol == Protocol::sasl_ssl;
+}
 
 struct ListenOption {
   /// The name is unique. It defaults to the protocol in capitals.
@@ -39,6 +43,15 @@ struct AdvertiseOption {
   /// Names the listener that this address stands for.
   std::string listener;
   rt::Endpoint at;
+};
+
+/// The options `--tls-…`. All but the password and `client_auth` are paths.
+struct TlsOptions {
+  std::optional<std::string> certificate = {};
+  std::optional<std::string> key = {};
+  std::optional<std::string> client_ca = {};
+  std::optional<std::string> client_auth = {};
+  Secret password = {};
 };
 
 /// `--identity`: own = each broker is a node; shared = all of them look like one.
@@ -61,6 +74,10 @@ struct BrokerOptions {
   std::optional<rt::Endpoint> admin;
   /// With this password, the user `admin` is created in a cluster that has never had a user.
   std::optional<Secret> admin_password;
+  bool admin_tls = false;
+  admin::PageAccess admin_access = admin::PageAccess::local;
+  std::vector<std::string> admin_hosts;
+  TlsOptions tls;
   /// The cluster id defaults to that of the store, or to a random one for a new cluster.
   std::optional<std::string> cluster_id;
   std::optional<NodeId> node_id;
@@ -105,6 +122,7 @@ struct ReadyListener {
 };
 /// The line that scripts wait for: `weir ready listen=plaintext://127.0.0.1:9092 admin=http://…`.
 std::string ready_line(const std::vector<ReadyListener>& listeners,
-                       const std::optional<rt::Endpoint>& admin);
+                       const std::optional<rt::Endpoint>& admin,
+                       std::string_view admin_scheme = "http");
 
 }  // namespace weir::app

@@ -44,6 +44,27 @@ class OptionsTest : public testing::Test {
   ProcessInputs inputs_;
 };
 
+TEST_F(OptionsTest, listeners_come_from_a_file_of_kafka_unless_weirs_option_names_them) {
+  write_file(
+      "server.properties",
+      "\xef\xbb\xbflisteners=outer://:9094, \\\r\n  PLAINTEXT://h:9092,CONTROLLER://:9095\r\n"
+      "controller.listener.names=CONTROLLER\n"
+      "listener.security.protocol.map=OUTER:SSL,PLAINTEXT:PLAINTEXT\n"
+      "advertised.listeners=OUTER://example.net:443,CONTROLLER://c:1\n");
+  const BrokerOptions broker = options({"--config-file", "server.properties"}).value();
+  ASSERT_EQ(broker.listen.size(), 2u);
+  EXPECT_EQ(broker.listen[0].protocol, Protocol::ssl);
+  EXPECT_EQ(broker.advertised(broker.listen[0])->at, (rt::Endpoint{"example.net", 443}));
+  EXPECT_EQ(broker.listen[1].at, (rt::Endpoint{"h", 9092}));
+  EXPECT_EQ(options({"--config-file", "server.properties", "--listen", ":1"}).value().listen.size(),
+            1u);
+}
+
+TEST_F(OptionsTest, keys_and_passwords_are_masked_whatever_they_hold) {
+  for (const char* secret : {"ssl.keystore.key=k", "listener.name.a.ssl.key.password=x://k"})
+    EXPECT_TRUE(cli::mask_secrets(secret).ends_with("=********")) << secret;
+}
+
 TEST_F(OptionsTest, defaults_serve_one_machine) {
   BrokerOptions broker = options().value();
   EXPECT_EQ(broker.store_url, "file:///home/anna/.local/share/weir-data");
@@ -179,7 +200,11 @@ TEST_F(OptionsTest, errors_say_what_where_and_what_to_do) {
       {{"--zone", std::string(256, 'z')}, {"--zone", "longer than 255 bytes"}},
       {{"--listen", "9092"}, {"--listen", "no port", "HOST:PORT"}},
       {{"--listen", "http://h:1"}, {"unknown protocol", "sasl_ssl"}},
-      {{"--listen", "ssl://h:1"}, {"needs TLS"}},
+      {{"--tls-cert", "c"}, {"is for no listener", "ssl://"}},
+      {{"--listen", "ssl://h:1", "--tls-key", "k"}, {"--tls-cert"}},
+      {{"--tls-client-ca", "c"}, {"there is none"}},
+      {{"--set", "listeners=OUTER://:1"}, {"listener.security.protocol.map"}},
+      {{"--set", "listeners=h:1"}, {"NAME://HOST:PORT"}},
       {{"--listen", ":1", "--listen", ":2"}, {"second listener named PLAINTEXT"}},
       {{"--listen", "a b=:1"}, {"listener name"}},
       {{"--advertise", "X=h:1"}, {"--advertise", "names no listener"}},

@@ -23,6 +23,13 @@ std::unexpected<Error> bad_line(std::string_view file_name, int line, std::strin
               std::string(file_name) + " line " + std::to_string(line) + ": " + std::string(what));
 }
 
+bool is_kafka_option(std::string_view key) { return key.contains('.') || key == "listeners"; }
+
+/// Whether a line goes on in the next one, as in Java: it ends in a backslash that none protects.
+bool continues(std::string_view value) {
+  return (value.size() - (value.find_last_not_of('\\') + 1)) % 2 == 1;
+}
+
 std::string_view unquoted(std::string_view value) {
   if (value.size() >= 2 && (value.front() == '"' || value.front() == '\'') &&
       value.back() == value.front())
@@ -35,6 +42,7 @@ std::string_view unquoted(std::string_view value) {
 Result<std::vector<cli::FileEntry>> parse_properties(std::string_view text,
                                                      std::string_view file_name) {
   std::vector<cli::FileEntry> entries;
+  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
   for (int number = 1; !text.empty(); ++number) {
     std::string_view line = take_line(text);
     if (line.empty() || line.starts_with('#') || line.starts_with('!')) continue;
@@ -44,6 +52,11 @@ Result<std::vector<cli::FileEntry>> parse_properties(std::string_view text,
     entries.push_back({.key = std::string(trim(line.substr(0, equals))),
                        .value = std::string(trim(line.substr(equals + 1))),
                        .line = number});
+    std::string& value = entries.back().value;
+    for (; is_kafka_option(entries.back().key) && continues(value) && !text.empty(); ++number) {
+      value.pop_back();
+      value.append(take_line(text));
+    }
   }
   return entries;
 }
@@ -73,11 +86,7 @@ Result<std::vector<cli::FileEntry>> file_options(const cli::CommandSpec& command
     const cli::OptionSpec* option = command.find(entry.key);
     bool usable = option && option->from_environment && entry.key != "config-file";
     if (usable) continue;
-    if (entry.key == "listeners")
-      return bad_line(file_name, entry.line,
-                      "'listeners' is Kafka's; weir has 'listen = HOST:PORT', and 'advertise' for "
-                      "what clients are told");
-    if (entry.key.find('.') == std::string::npos)
+    if (!is_kafka_option(entry.key))
       return bad_line(file_name, entry.line,
                       "'" + entry.key +
                           "' is neither an option of weir nor of Kafka; `weir broker --help` lists "

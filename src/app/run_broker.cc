@@ -9,9 +9,11 @@
 #include "admin/admin_server.h"
 #include "app/allocator_watch.h"
 #include "app/broker_setup.h"
+#include "app/certificates.h"
 #include "app/disk_reserve.h"
 #include "app/engine_options.h"
 #include "app/file_limit.h"
+#include "app/lanes.h"
 #include "app/machine.h"
 #include "app/ring_dump.h"
 #include "app/security.h"
@@ -26,7 +28,6 @@
 #include "broker/server_options.h"
 #include "engine/cluster_engine.h"
 #include "rt/asio/file_system.h"
-#include "rt/asio/loop_thread.h"
 #include "rt/asio/network.h"
 #include "rt/asio/random.h"
 #include "rt/asio/signals.h"
@@ -79,6 +80,7 @@ class BrokerProcess {
  private:
   Result<void> bind();
   Result<void> start_admin();
+  rt::Task<admin::Verdict> judge(admin::Visitor visitor);
   std::string start_trouble() const;
   Result<void> open_storage();
   void note_space(const DiskReserve::Report& report);
@@ -106,10 +108,10 @@ class BrokerProcess {
   broker::MemoryBudget memory_;
   broker::config::StaticValues kafka_;
   broker::config::EffectiveTopicConfigs topic_configs_{kafka_};
+  Certificates certificates_{{loop_, workers_, metrics_, logger_}};
   broker::ServerOptions server_options_;
   engine::Options engine_options_;
-  std::vector<std::unique_ptr<rt::asio::LoopThread>> lane_threads_;
-  std::vector<rt::Loop*> lanes_;
+  Lanes lanes_{loop_, options_.lanes.value_or(lanes_default())};
   std::vector<broker::BoundListener> bound_;
   std::vector<ReadyListener> ready_;
   std::unique_ptr<Storage> storage_;
@@ -133,19 +135,13 @@ Result<void> BrokerProcess::bind() {
   auto server = broker::server_options(kafka_);
   if (!server) return std::unexpected(server.error());
   server_options_ = std::move(*server);
-  unsigned lanes = options_.lanes.value_or(lanes_default());
-  if (lanes <= 1) {
-    lanes_.push_back(&loop_);
-  } else {
-    for (unsigned i = 0; i < lanes; ++i) {
-      lane_threads_.push_back(std::make_unique<rt::asio::LoopThread>("lane-" + std::to_string(i)));
-      lanes_.push_back(&lane_threads_.back()->loop());
-    }
-  }
+  WEIR_TRY(certificates_.load(options_, kafka_));
+  watches_.spawn(certificates_.watch());
   std::vector<broker::ListenerOptions> listeners;
   listeners.reserve(options_.listen.size());
-  for (const ListenOption& listen : options_.listen) listeners.push_back({listen.name, listen.at});
-  auto bound = broker::bind_listeners(network_, *lanes_.front(), listeners);
+  for (const ListenOption& listen : options_.listen)
+    listeners.push_back({listen.name, listen.at, certificates_.of(listen.name)});
+  auto bound = broker::bind_listeners(network_, lanes_.first(), listeners);
   if (!bound) return std::unexpected(bound.error());
   bound_ = std::move(*bound);
   engine_options_ = engine_options(options_, version_);
@@ -167,12 +163,20 @@ Result<void> BrokerProcess::start_admin() {
       .metrics = metrics_,
       .pools = {&memory_.in.pool(), &memory_.flush, &memory_.cache, &memory_.out.pool(),
                 &memory_.decode.pool(), &memory_.work.pool()},
-      .start_trouble = [this] { return start_trouble(); }};
+      .start_trouble = [this] { return start_trouble(); },
+      .door = admin_door(options_),
+      .tls = certificates_.of_admin()};
+  sources.door.judge = [this](admin::Visitor visitor) { return judge(std::move(visitor)); };
   auto admin =
       admin::AdminServer::start(loop_, network_, *options_.admin, std::move(sources), logger_);
   if (!admin) return std::unexpected(admin.error());
   admin_ = std::move(*admin);
   return {};
+}
+
+rt::Task<admin::Verdict> BrokerProcess::judge(admin::Visitor visitor) {
+  if (!serving_) co_return admin::Verdict::unavailable;
+  co_return co_await security_->judge(std::move(visitor));
 }
 
 std::string BrokerProcess::start_trouble() const {
@@ -196,7 +200,7 @@ Result<void> BrokerProcess::open_storage() {
   server_options_.capacity =
       std::min(memory_of(options_) / kMemoryBytesPerConnection,
                descriptors_for_clients(
-                   {.lanes = lanes_.size(), .remote_stores = storage_->remote_stores()}));
+                   {.lanes = lanes_.all().size(), .remote_stores = storage_->remote_stores()}));
   return {};
 }
 
@@ -239,8 +243,9 @@ rt::Task<Result<void>> BrokerProcess::start() {
       co_await retry_.run(kStartMax, [this](MonoTime by) { return security_->create_admin(by); }));
   security_->start();
   broker_ = std::make_unique<broker::Broker>(security_->parts(), broker::handlers::handler_table());
-  server_ = std::make_unique<broker::Server>(*broker_, server_options_, lanes_, std::move(bound_));
-  co_await rt::resume_on(*lanes_.front());
+  server_ =
+      std::make_unique<broker::Server>(*broker_, server_options_, lanes_.all(), std::move(bound_));
+  co_await rt::resume_on(lanes_.first());
   server_->start();
   co_await rt::resume_on(loop_);
   if (admin_) admin_->set_engine(engine_.get());
@@ -261,7 +266,7 @@ void BrokerProcess::print_ready() {
                            {"advertise", addresses}});
   std::optional<rt::Endpoint> admin;
   if (admin_) admin = admin_->local();
-  std::string line = ready_line(ready_, admin) + "\n";
+  std::string line = ready_line(ready_, admin, options_.admin_tls ? "https" : "http") + "\n";
   std::fwrite(line.data(), 1, line.size(), stdout);
   std::fflush(stdout);
 }
@@ -299,7 +304,7 @@ rt::Task<void> BrokerProcess::serve() {
 }
 
 rt::Task<void> BrokerProcess::drain_connections(MonoTime deadline, rt::Event& drained) {
-  co_await rt::resume_on(*lanes_.front());
+  co_await rt::resume_on(lanes_.first());
   co_await server_->drain(deadline);
   co_await rt::resume_on(loop_);
   drained.notify_all();
@@ -348,7 +353,7 @@ rt::Task<void> BrokerProcess::stop() {
   if (security_) co_await security_->join();
   co_await draining.join();
   // Listeners that no server took over die on the loop that they belong to.
-  co_await rt::resume_on(*lanes_.front());
+  co_await rt::resume_on(lanes_.first());
   bound_.clear();
   co_await rt::resume_on(loop_);
 }
@@ -368,6 +373,7 @@ rt::Task<Result<int>> BrokerProcess::run() {
   co_await stop();
   signals.stop();
   allocator_.stop();
+  certificates_.stop();
   if (reserve_) reserve_->stop();
   co_await watches_.join();
   // Buffers in the cache are counted by pools that live longer than the engine.

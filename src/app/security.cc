@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/admin_password.h"
+#include "app/tls_settings.h"
 #include "broker/sign_in/first_user.h"
 
 namespace weir::app {
@@ -56,6 +57,31 @@ rt::Task<Result<void>> Security::create_admin(MonoTime deadline) {
   else
     parts_.log.info("first_user_created", {{"user", kAdminUser}, {"super_user", "yes"}});
   co_return Result<void>();
+}
+
+rt::Task<admin::Verdict> Security::judge(admin::Visitor visitor) {
+  rt::Loop& loop = parts_.engine.loop();
+  const Result<bool> right =
+      co_await sign_in_.check_password(visitor.user, visitor.password, visitor.peer.host);
+  if (!right) co_return admin::Verdict::unavailable;
+  if (!*right) {
+    audit_.sign_in_failed(loop.now(), {visitor.peer, kAdminListener, "Basic", visitor.user,
+                                       "unknown user or wrong password"});
+    co_return admin::Verdict::wrong_password;
+  }
+  broker::ConnectionInfo connection(loop, &loop);
+  connection.principal = "User:" + visitor.user;
+  connection.peer = visitor.peer;
+  const broker::ApiMetrics uncounted;
+  broker::RequestContext context(connection, uncounted);
+  context.api_key = -1;
+  context.arrived = loop.now();
+  constexpr auth::Operation kNeeded = auth::Operation::describe;
+  const auth::Resource cluster = auth::Resource::cluster();
+  if (authorizer_.allows(context, kNeeded, cluster)) co_return admin::Verdict::admitted;
+  audit_.denied(context, kNeeded, cluster,
+                [&] { return authorizer_.rule(context, kNeeded, cluster); });
+  co_return admin::Verdict::no_right;
 }
 
 void Security::start() {

@@ -27,6 +27,8 @@ class Security {
 
   /// Creates the user `admin` if that is asked for and due. It may be called again after an error.
   rt::Task<Result<void>> create_admin(MonoTime deadline);
+  /// Decides whether a visitor may read the admin pages.
+  rt::Task<admin::Verdict> judge(admin::Visitor visitor);
   /// Begins the work in the background. `join` ends soon after `stop`, or when the engine stops.
   void start();
   void stop();

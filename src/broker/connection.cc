@@ -44,6 +44,14 @@ Connection::Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std
   session_ = Session::open(lane.broker, info_);
 }
 
+void Connection::enter(const Result<std::optional<std::string>>& principal) {
+  if (!principal && principal.error().is(ErrorCode::closed)) return close();
+  if (!principal) return fail_connection(principal.error().message);
+  if (!*principal) return;
+  info_.principal = **principal;
+  info_.proof = IdentityProof::certificate;
+}
+
 rt::Task<void> Connection::run() {
   scope_.spawn(read_loop());
   scope_.spawn(write_loop());

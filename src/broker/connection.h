@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,8 @@ class Connection {
              std::uint64_t number);
   ~Connection();
 
+  /// Takes the outcome of a TLS handshake, before `run`: an error, or the certificate's principal.
+  void enter(const Result<std::optional<std::string>>& principal);
   /// Serves the connection until it is closed and its last task has ended.
   rt::Task<void> run();
   /// Stops reading, ends parked fetches, and closes once all requests are answered. A connection

@@ -18,7 +18,7 @@ Result<std::vector<BoundListener>> bind_listeners(rt::Network& network, rt::Loop
                       ", maybe another weir; a second one on this machine needs ports of its own, "
                       "as with --listen localhost:0 --admin localhost:0");
     if (!listener) return with_context(listener.error(), "listener " + options.name);
-    out.push_back({options.name, std::move(*listener)});
+    out.push_back({options.name, std::move(*listener), options.tls});
   }
   return out;
 }
@@ -79,7 +79,7 @@ rt::Task<void> Server::accept_loop(BoundListener* from) {
     (taken ? metrics_.accepted : metrics_.rejected).add();
     // The lane may be busy, so we do not wait for it to take an admitted connection; the quota
     // bounds those. Nothing bounds refused connections, so they are closed one at a time.
-    rt::Task<void> placed = hand_to_lane(std::move(*stream), from->name, lane, refusal);
+    rt::Task<void> placed = hand_to_lane(std::move(*stream), from, lane, refusal);
     if (taken)
       accepting_.spawn(std::move(placed));
     else
@@ -87,13 +87,13 @@ rt::Task<void> Server::accept_loop(BoundListener* from) {
   }
 }
 
-rt::Task<void> Server::hand_to_lane(std::unique_ptr<rt::Stream> stream, std::string listener,
+rt::Task<void> Server::hand_to_lane(std::unique_ptr<rt::Stream> stream, const BoundListener* from,
                                     Lane* lane, std::string_view refusal) {
   rt::Loop& home = lanes_.front()->shared.loop;
   const std::uint64_t number = next_number_++;
   co_await rt::resume_on(lane->shared.loop);
   if (!refusal.empty()) {
-    lane->peer_log.closed(lane->shared.loop.now(), stream->peer(), listener, refusal);
+    lane->peer_log.closed(lane->shared.loop.now(), stream->peer(), from->name, refusal);
     stream->close();
     stream.reset();
   } else if (lane->draining) {
@@ -101,18 +101,28 @@ rt::Task<void> Server::hand_to_lane(std::unique_ptr<rt::Stream> stream, std::str
     stream->close();
     stream.reset();
   } else {
-    lane->scope.spawn(run_connection(lane, std::move(stream), std::move(listener), number));
+    lane->scope.spawn(run_connection(lane, std::move(stream), from, number));
   }
   co_await rt::resume_on(home);
 }
 
 rt::Task<void> Server::run_connection(Lane* lane, std::unique_ptr<rt::Stream> stream,
-                                      std::string listener, std::uint64_t number) {
+                                      const BoundListener* from, std::uint64_t number) {
+  rt::Loop& loop = lane->shared.loop;
   const std::string host = stream->peer().host;
   metrics_.connections.add(1);
-  lane->connections.emplace_back(lane->shared, std::move(stream), std::move(listener), number);
+  rt::tls::Stream* encrypted = nullptr;
+  if (from->tls != nullptr) {
+    auto made =
+        std::make_unique<rt::tls::Stream>(loop, std::move(stream), from->tls->context.get());
+    encrypted = made.get();
+    stream = std::move(made);
+  }
+  lane->connections.emplace_back(lane->shared, std::move(stream), from->name, number);
   auto self = std::prev(lane->connections.end());
   lane->changed.notify_all();
+  // The connection is listed by now, so a drain can end its handshake.
+  if (encrypted != nullptr) self->enter(co_await enter_by_tls(*encrypted, *from->tls, loop.now()));
   co_await self->run();
   lane->connections.erase(self);
   quota_.give_back(host);

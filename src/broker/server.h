@@ -13,6 +13,7 @@
 
 #include "broker/connection.h"
 #include "broker/connection_quota.h"
+#include "broker/tls_entry.h"
 #include "rt/scope.h"
 #include "rt/stream.h"
 
@@ -22,11 +23,14 @@ struct ListenerOptions {
   /// The name comes from `--listen NAME=…`; brokers register their endpoints under it.
   std::string name;
   rt::Endpoint at;
+  /// Without TLS this is null. It outlives the server.
+  const ListenerTls* tls = nullptr;
 };
 
 struct BoundListener {
   std::string name;
   std::unique_ptr<rt::Listener> listener;
+  const ListenerTls* tls = nullptr;
 };
 
 /// Binds all or none. Errors: configuration.
@@ -69,10 +73,10 @@ class Server {
   rt::Task<void> accept_loop(BoundListener* from);
   /// Waits until the current limits admit another connection, or the server stops.
   rt::Task<void> wait_for_quota();
-  rt::Task<void> hand_to_lane(std::unique_ptr<rt::Stream> stream, std::string listener, Lane* lane,
-                              std::string_view refusal);
+  rt::Task<void> hand_to_lane(std::unique_ptr<rt::Stream> stream, const BoundListener* from,
+                              Lane* lane, std::string_view refusal);
   rt::Task<void> run_connection(Lane* lane, std::unique_ptr<rt::Stream> stream,
-                                std::string listener, std::uint64_t number);
+                                const BoundListener* from, std::uint64_t number);
   /// Enforces the deadlines of a lane's connections once a second.
   rt::Task<void> watch_deadlines(Lane* lane);
   rt::Task<void> drain_lane(Lane* lane, MonoTime deadline);

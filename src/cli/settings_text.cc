@@ -16,7 +16,7 @@ std::string lower_case(std::string_view text) {
 bool names_a_secret(std::string_view key) {
   std::string lower = lower_case(key);
   for (std::string_view part : {"secret", "password", "passwd", "token", "credential", "jaas",
-                                "access_key", "accesskey", "private"})
+                                "access_key", "accesskey", "private", "keystore.key"})
     if (lower.find(part) != std::string::npos) return true;
   return false;
 }
@@ -74,12 +74,10 @@ Result<std::string> expand_variables(std::string_view text, const Environment& e
 
 std::string mask_secrets(std::string_view text) {
   std::size_t scheme = text.find("://");
-  if (scheme == std::string_view::npos) {
-    std::size_t equals = text.find('=');
-    if (equals == std::string_view::npos || !names_a_secret(text.substr(0, equals)))
-      return std::string(text);
+  if (const std::size_t equals = text.find('=');
+      equals < scheme && names_a_secret(text.substr(0, equals)))
     return std::string(text.substr(0, equals + 1)).append(kMask);
-  }
+  if (scheme == std::string_view::npos) return std::string(text);
   std::string out(text.substr(0, scheme + 3));
   std::string_view rest = text.substr(scheme + 3);
   std::size_t authority_end = rest.find_first_of("/?#");

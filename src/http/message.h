@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "rt/stream.h"
+
 namespace weir::http {
 
 struct Request {
@@ -21,6 +23,7 @@ struct Request {
   std::vector<std::pair<std::string, std::string>> headers;
   std::string body;
   bool keep_alive = true;
+  rt::Endpoint peer;
 
   /// The first field of that lower-case name; null if there is none.
   const std::string* header(std::string_view name) const;

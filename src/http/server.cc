@@ -114,6 +114,7 @@ rt::Task<bool> Server::serve_one(Connection& connection) {
   if (!co_await receive(connection)) co_return false;
   connection.wait_for(Connection::Wait::handler, loop_.now());
   Request request = connection.parser.take();
+  request.peer = connection.stream->peer();
   ++connection.requests;
   // The handler has deadlines of its own; what it waits for is not the peer's fault.
   connection.set_deadline(std::nullopt);

@@ -1,7 +1,5 @@
 #include "broker/config/listener_values.h"
 
-#include <vector>
-
 namespace weir::broker::config {
 namespace {
 
@@ -14,13 +12,14 @@ std::string lower_case(std::string_view text) {
 
 }  // namespace
 
+std::string prefix_of(ListenerScope scope) {
+  const std::string prefix = "listener.name." + lower_case(scope.listener) + ".";
+  return scope.mechanism.empty() ? prefix : prefix + lower_case(scope.mechanism) + ".";
+}
+
 const std::string* listener_value(const StaticValues& given, ListenerScope scope,
                                   std::string_view key) {
-  const std::string of_listener = "listener.name." + lower_case(scope.listener) + ".";
-  std::vector<std::string> prefixes = {of_listener, ""};
-  if (!scope.mechanism.empty())
-    prefixes.insert(prefixes.begin(), of_listener + lower_case(scope.mechanism) + ".");
-  for (std::string& name : prefixes)
+  for (std::string name : {prefix_of(scope), prefix_of({scope.listener}), std::string()})
     if (const auto at = given.find(name.append(key)); at != given.end()) return &at->second;
   return nullptr;
 }

@@ -16,6 +16,9 @@ struct ListenerScope {
   std::string_view mechanism = {};
 };
 
+/// Returns the prefix of the options of this scope, with its last dot.
+std::string prefix_of(ListenerScope scope);
+
 /// Returns the most specific value that was given at the start, or null.
 const std::string* listener_value(const StaticValues& given, ListenerScope scope,
                                   std::string_view key);

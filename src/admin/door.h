@@ -1,0 +1,46 @@
+// Door: who may read the admin pages.
+//
+// Health, readiness and metrics are open, because probes and scrapers have no password. The other
+// pages follow `access`. A browser can be sent here by any web page, so a request from another
+// origin is always refused, and so is one that names a host which is not ours, for that is how DNS
+// rebinding looks. Only the open pages on a public address answer to any name.
+// Tests: door_test.cc.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/secret.h"
+#include "http/message.h"
+#include "rt/task.h"
+
+namespace weir::admin {
+
+/// With `local`, the pages are open on a loopback address and closed on any other.
+enum class PageAccess : std::uint8_t { local, users, anyone };
+
+struct Visitor {
+  std::string user;
+  Secret password;
+  rt::Endpoint peer;
+};
+enum class Verdict : std::uint8_t { admitted, wrong_password, no_right, unavailable };
+
+struct Door {
+  PageAccess access = PageAccess::local;
+  bool on_loopback = true;
+  /// These names are ours, besides localhost and all addresses.
+  std::vector<std::string> hosts = {};
+  /// Judges a visitor while the access is `users`, on the server's loop.
+  std::function<rt::Task<Verdict>(Visitor)> judge = {};
+
+  /// Returns the answer to a request that may not pass.
+  rt::Task<std::optional<http::Response>> refusal(const http::Request& request) const;
+};
+
+bool is_loopback_address(std::string_view address);
+
+}  // namespace weir::admin
