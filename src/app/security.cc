@@ -30,9 +30,11 @@ Result<broker::SignInOptions> sign_in_options(const BrokerOptions& options,
 Security::Security(const broker::BrokerParts& parts, const BrokerOptions& options)
     : parts_(parts),
       options_(options),
+      quotas_(parts),
       audit_(parts.log, parts.metrics),
       authorizer_(parts.engine.security(), broker::rights_options(parts.given)),
       sign_in_(parts, sign_in_options(options, parts.given).value()) {
+  parts_.quotas = &quotas_;
   parts_.audit = &audit_;
   parts_.authorizer = &authorizer_;
   parts_.sign_in = &sign_in_;

@@ -7,6 +7,7 @@
 #include "broker/access/acl_authorizer.h"
 #include "broker/access/audit_log.h"
 #include "broker/broker.h"
+#include "broker/quotas/quotas.h"
 #include "broker/sign_in/sign_in.h"
 
 namespace weir::app {
@@ -40,6 +41,7 @@ class Security {
 
   broker::BrokerParts parts_;
   const BrokerOptions& options_;
+  broker::Quotas quotas_;
   broker::AuditLog audit_;
   broker::AclAuthorizer authorizer_;
   broker::SignIn sign_in_;

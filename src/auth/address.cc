@@ -49,4 +49,22 @@ std::string canonical_address(std::string_view text) {
   return out;
 }
 
+bool is_canonical_address(std::string_view text) {
+  if (text.contains(':')) {
+    const auto groups = groups_of(text);
+    return groups && groups->size() == kGroups && canonical_address(text) == text;
+  }
+  // Whatever is wrong with the text makes it differ from the numbers that were read from it.
+  std::string spelled;
+  std::string_view rest = text;
+  for (int i = 0; i < 4; ++i) {
+    const std::string_view digits = rest.substr(0, rest.find('.'));
+    std::uint8_t number = 0;
+    std::from_chars(digits.data(), std::to_address(digits.end()), number);
+    spelled += (i == 0 ? "" : ".") + std::to_string(number);
+    rest.remove_prefix(std::min(rest.size(), digits.size() + 1));
+  }
+  return spelled == text;
+}
+
 }  // namespace weir::auth

@@ -4,6 +4,7 @@
 
 #include "broker/limits.h"
 #include "broker/memory_budget.h"
+#include "broker/quotas/throttle.h"
 
 namespace weir::broker {
 namespace {
@@ -68,7 +69,7 @@ rt::Task<Result<void>> decode_within_memory(Broker& broker, RequestContext& cont
   Result<void> result;
   for (std::size_t budget = kUncountedWorkBytes / kWorkRatio; result;) {
     serial::Reader reader(body, budget);
-    if (decode(reader)) break;
+    if (const WorkTimer timer(broker, context); decode(reader)) break;
     Error error = reader.error();
     if (!error.is(ErrorCode::too_large) || budget >= most) {
       if (error.is(ErrorCode::too_large))

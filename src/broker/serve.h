@@ -1,5 +1,5 @@
 // serve<>: the frame of every handler: decode on the lane, handle on the engine's loop, encode on
-// the lane.
+// the lane. It also charges the request to the client's quotas.
 // Tests: those of the handlers.
 #pragma once
 
@@ -9,6 +9,7 @@
 #include "base/result.h"
 #include "broker/answer_room.h"
 #include "broker/broker.h"
+#include "broker/quotas/throttle.h"
 #include "broker/reply.h"
 #include "broker/request_context.h"
 #include "broker/request_room.h"
@@ -31,6 +32,15 @@ Reply encode_reply(const Response& response, const RequestContext& context) {
   return end_response(writer, std::move(frame));
 }
 
+/// Encodes the answer to a request that has been charged, and tells the client how long to wait.
+template <class Response>
+Reply encode_charged(const Broker& broker, const RequestContext& context, Response& response) {
+  if constexpr (requires { response.throttle_time_ms; })
+    response.throttle_time_ms = static_cast<std::int32_t>(context.throttle / 1ms);
+  const WorkTimer timer(broker, context);
+  return encode_reply(response, context);
+}
+
 inline Reply undecodable(const Error& error) {
   return Reply::close("undecodable request: " + error.message);
 }
@@ -44,8 +54,9 @@ rt::Task<Reply> serve(Broker& broker, RequestContext& context, SharedBytes body)
     co_return undecodable(decoded.error());
   co_await rt::resume_on(broker.loop());
   Response response = co_await Handle(broker, context, std::move(request));
+  charge_request(broker, context);
   co_await rt::resume_on(*context.connection.lane);
-  co_return encode_reply(response, context);
+  co_return encode_charged(broker, context, response);
 }
 
 /// Works like `serve`, and gives the handler an AnswerRoom for an answer that may be very large.
@@ -58,8 +69,9 @@ rt::Task<Reply> serve_large(Broker& broker, RequestContext& context, SharedBytes
   AnswerRoom room(broker, context);
   co_await rt::resume_on(broker.loop());
   Response response = co_await Handle(broker, context, std::move(request), room);
+  charge_request(broker, context);
   co_await rt::resume_on(*context.connection.lane);
-  Reply reply = encode_reply(response, context);
+  Reply reply = encode_charged(broker, context, response);
   reply.hold = room.release();
   co_return reply;
 }

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "broker/memory_budget.h"
+#include "broker/quotas/limits.h"
+#include "broker/quotas/throttle.h"
 
 namespace weir::broker {
 
@@ -51,6 +53,7 @@ rt::Task<void> Server::wait_for_quota() {
     if (home.now() >= limits_stale_at_) {
       co_await rt::resume_on(broker_.loop());
       quota_.set_limits(with_dynamic_limits(options_, broker_.config_sources()));
+      follow_quotas(broker_);
       co_await rt::resume_on(home);
       limits_stale_at_ = home.now() + kAcceptPause;
     }
@@ -74,6 +77,15 @@ rt::Task<void> Server::accept_loop(BoundListener* from) {
     }
     // Like Kafka, we let an excess client wait, and leave later ones in the kernel's accept queue.
     co_await wait_for_quota();
+    if (const Duration delay = charge_connection(broker_, (*stream)->peer().host, home.now());
+        delay > 0ms) {
+      metrics_.rejected.add();
+      if (held_ < kHeldConnectionsMax)
+        accepting_.spawn(turn_away(std::move(*stream), lane, delay));
+      else
+        co_await turn_away(std::move(*stream), lane, 0ms);
+      continue;
+    }
     const std::string_view refusal = quota_.take((*stream)->peer().host, home.now());
     const bool taken = refusal.empty();
     (taken ? metrics_.accepted : metrics_.rejected).add();
@@ -85,6 +97,16 @@ rt::Task<void> Server::accept_loop(BoundListener* from) {
     else
       co_await std::move(placed);
   }
+}
+
+rt::Task<void> Server::turn_away(std::unique_ptr<rt::Stream> stream, Lane* lane, Duration delay) {
+  ++held_;
+  co_await rt::resume_on(lane->shared.loop);
+  co_await rt::sleep_for(lane->shared.loop, delay);
+  stream->close();
+  stream.reset();
+  co_await rt::resume_on(lanes_.front()->shared.loop);
+  --held_;
 }
 
 rt::Task<void> Server::hand_to_lane(std::unique_ptr<rt::Stream> stream, const BoundListener* from,

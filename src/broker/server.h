@@ -71,6 +71,9 @@ class Server {
   };
 
   rt::Task<void> accept_loop(BoundListener* from);
+  /// Closes a connection whose address has exceeded its quota. The delay slows a client down that
+  /// would come back at once (KIP-612).
+  rt::Task<void> turn_away(std::unique_ptr<rt::Stream> stream, Lane* lane, Duration delay);
   /// Waits until the current limits admit another connection, or the server stops.
   rt::Task<void> wait_for_quota();
   rt::Task<void> hand_to_lane(std::unique_ptr<rt::Stream> stream, const BoundListener* from,
@@ -89,6 +92,8 @@ class Server {
   std::vector<BoundListener> listeners_;
   std::size_t next_lane_ = 0;
   std::uint64_t next_number_ = 1;
+  /// The number of connections that wait in `turn_away`.
+  std::size_t held_ = 0;
   MonoTime limits_stale_at_{};
   bool stopping_ = false;
   bool started_ = false;

@@ -40,7 +40,9 @@ using Response = wire::ProduceResponse;
 bool acks_valid(std::int16_t acks) { return acks >= -1 && acks <= 1; }
 
 /// Makes the checks that need no state, and can therefore run on the lane.
-std::vector<ProducePart> check_all(const Request& request, std::int16_t version) {
+std::vector<ProducePart> check_all(const Broker& broker, const RequestContext& context,
+                                   const Request& request) {
+  const WorkTimer timer(broker, context);
   std::vector<ProducePart> parts;
   std::set<std::pair<std::pair<TopicId, std::string_view>, std::int32_t>> seen;
   for (std::size_t t = 0; t < request.topic_data.size(); ++t) {
@@ -59,7 +61,7 @@ std::vector<ProducePart> check_all(const Request& request, std::int16_t version)
       else if (is_reserved_topic(topic.name))
         part.refuse(KafkaError::invalid_topic_exception, "the name of the topic is reserved.");
       else
-        check_batch(partition.records, version, part);
+        check_batch(partition.records, context.version, part);
     }
   }
   return parts;
@@ -213,11 +215,13 @@ rt::Task<Reply> produce(Broker& broker, RequestContext& context, SharedBytes bod
   Request request;
   if (auto decoded = co_await decode_request(broker, context, std::move(body), request); !decoded)
     co_return undecodable(decoded.error());
-  std::vector<ProducePart> parts = check_all(request, context.version);
+  std::vector<ProducePart> parts = check_all(broker, context, request);
   co_await rt::resume_on(broker.loop());
-  const Response response = co_await handle(broker, context, request, parts);
+  Response response = co_await handle(broker, context, request, parts);
+  charge_produced_bytes(broker, context);
+  charge_request(broker, context);
   co_await rt::resume_on(*context.connection.lane);
-  if (request.acks != 0) co_return encode_reply(response, context);
+  if (request.acks != 0) co_return encode_charged(broker, context, response);
   const ProducePart* bad = first_bad(parts);
   if (bad == nullptr) co_return Reply::silent();
   co_return Reply::close("produce error with acks=0: " + bad->message);

@@ -11,7 +11,8 @@
 //
 // A fetch parks until it has `min_bytes`, `max_wait_ms` is over, a partition has an error, or its
 // connection ends. The first batch is sent whatever the limits are. While memory is short, answers
-// are smaller and come earlier (docs/adr/0005).
+// are smaller and come earlier (docs/adr/0005). An answer that would exceed the client's quota of
+// bytes has its rows, but no records.
 //
 // There is never a preferred read replica, because Metadata already names a leader in the client's
 // zone, and never a diverging epoch, because no end is ever truncated.
@@ -57,9 +58,9 @@ std::uint32_t positive(std::int64_t value) {
 
 api::FetchOptions options_of(Broker& broker, const RequestContext& context, const Request& request,
                              bool at_once) {
-  const std::uint32_t most =
-      positive(std::min(config::broker_integer(broker.config_sources(), "fetch.max.bytes"),
-                        answer_bytes_max(broker.memory().out.pool())));
+  const std::uint32_t most = positive(
+      std::min({config::broker_integer(broker.config_sources(), "fetch.max.bytes"),
+                answer_bytes_max(broker.memory().out.pool()), fetch_bytes_max(broker, context)}));
   api::FetchOptions options;
   options.bytes_max = std::min(positive(request.max_bytes), most);
   options.bytes_min = std::min(positive(request.min_bytes), options.bytes_max);
@@ -88,6 +89,20 @@ rt::Task<std::vector<api::FetchedPartition>> read(Broker& broker, const RequestC
   co_return co_await broker.engine().fetch(std::move(items),
                                            options_of(broker, context, request, errors),
                                            &context.connection.cancelled);
+}
+
+/// Returns false if the client's quota has no room for the records. They are then dropped before
+/// the session hears of them, so that their partitions keep their turn.
+bool charge_or_drop(const Broker& broker, const RequestContext& context,
+                    std::vector<api::FetchedPartition>& got) {
+  std::size_t bytes = 0;
+  for (const api::FetchedPartition& part : got) bytes += part.records.size();
+  if (bytes == 0 || admit_fetched_bytes(broker, context, bytes)) return true;
+  for (api::FetchedPartition& part : got) {
+    part.records = BytesChain();
+    part.aborted.clear();
+  }
+  return false;
 }
 
 KafkaError error_of(const api::FetchedPartition& got, bool by_id) {
@@ -146,7 +161,7 @@ void append(Response& response, const FetchKey& key, Answer answer) {
 struct Fetched {
   Response response;
   std::size_t record_bytes = 0;
-  /// Some partition has records behind the offset that was asked for.
+  /// Some partition has records behind the offset that was asked for, and no quota withholds them.
   bool behind = false;
 };
 
@@ -206,7 +221,10 @@ rt::Task<Fetched> handle(Broker& broker, const RequestContext& context, const Re
       request.rack_id.empty() || context.zone ? context.zone : std::optional(request.rack_id);
   const auto asks = co_await resolve_asks(broker, context, plan.asks, zone);
   auto got = co_await read(broker, context, request, asks);
-  co_return build(broker, context, request, plan, asks, std::move(got), zone);
+  const bool admitted = charge_or_drop(broker, context, got);
+  Fetched fetched = build(broker, context, request, plan, asks, std::move(got), zone);
+  fetched.behind &= admitted;
+  co_return fetched;
 }
 
 }  // namespace
@@ -224,8 +242,9 @@ rt::Task<Reply> fetch(Broker& broker, RequestContext& context, SharedBytes body)
   }
   Fetched fetched = co_await handle(broker, context, request);
   PoolHold hold = co_await hold_memory(broker, context, fetched);
+  charge_request(broker, context);
   co_await rt::resume_on(*context.connection.lane);
-  Reply reply = encode_reply(fetched.response, context);
+  Reply reply = encode_charged(broker, context, fetched.response);
   reply.hold = std::move(hold);
   co_return reply;
 }

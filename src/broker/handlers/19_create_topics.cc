@@ -2,6 +2,7 @@
 //
 //   v2  partitions, replication factor, assignments, configs, `validate_only`
 //   v5  flexible encoding; counts and effective configs in the answer
+//   v6  THROTTLING_QUOTA_EXCEEDED (KIP-599)
 //   v7  topic ids in the answer
 //
 // The topics of a request share a commit. A count of -1 means the broker's default. Manual
@@ -79,8 +80,8 @@ void refuse_if_failed(const api::CreateTopicOutcome& outcome, CheckedTopic& topi
 }
 
 /// Creates all good ones in one call; their outcomes become errors or ids.
-rt::Task<std::vector<TopicId>> create(Broker& broker, std::vector<CheckedTopic>& topics,
-                                      MonoTime deadline) {
+rt::Task<std::vector<TopicId>> create(Broker& broker, const RequestContext& context,
+                                      std::vector<CheckedTopic>& topics, MonoTime deadline) {
   std::vector<api::NewTopic> wanted;
   std::vector<std::size_t> places;
   for (std::size_t i = 0; i < topics.size(); ++i) {
@@ -94,6 +95,8 @@ rt::Task<std::vector<TopicId>> create(Broker& broker, std::vector<CheckedTopic>&
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     refuse_if_failed(outcomes[i], topics[places[i]]);
     ids[places[i]] = outcomes[i].id;
+    if (outcomes[i].refusal != api::Refusal::none)
+      refund_mutation(broker, context, topics[places[i]].topic.partitions);
   }
   co_return ids;
 }
@@ -106,6 +109,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
   const Access access(broker, context, deadline);
   std::vector<CheckedTopic> topics = co_await check_topics(access, request);
+  for (CheckedTopic& topic : topics)
+    if (topic.good() && !request.validate_only &&
+        !admit_mutation(broker, context, topic.topic.partitions))
+      topic.refuse(KafkaError::throttling_quota_exceeded, kMutationsExceededText);
   // Where the fold is not asked whether a name is taken, the newest state is.
   const auto misses_fold = [&](const CheckedTopic& topic) {
     return topic.name_good && (request.validate_only || !topic.good());
@@ -121,7 +128,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   // request must not get between them.
   if (topics.size() == 1) ticket.leave();
   std::vector<TopicId> ids(topics.size());
-  if (!request.validate_only) ids = co_await create(broker, topics, deadline);
+  if (!request.validate_only) ids = co_await create(broker, context, topics, deadline);
   const Rows defaults = context.version >= 5 ? rows_of_defaults(broker) : Rows();
   Response response;
   response.topics.reserve(topics.size());

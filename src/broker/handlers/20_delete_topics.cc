@@ -3,7 +3,7 @@
 //   v1  topics by name
 //   v3  TOPIC_DELETION_DISABLED instead of INVALID_REQUEST for `delete.topic.enable=false`
 //   v4  flexible encoding
-//   v5  error messages
+//   v5  error messages; THROTTLING_QUOTA_EXCEEDED (KIP-599)
 //   v6  topics by id
 //
 // The topics of a request share a commit. It is INVALID_REQUEST to name a topic twice, or to give
@@ -30,6 +30,7 @@ struct Victim {
   std::string name;
   bool named = false;
   TopicId id;
+  std::int32_t partitions = 0;
   KafkaError error = KafkaError::none;
   std::string message;
 
@@ -77,6 +78,7 @@ rt::Task<void> identify(Access access, std::vector<Victim>& victims) {
     }
     victim.id = found.topic->id;
     victim.name = found.topic->name;
+    victim.partitions = found.topic->partitions;
     const KafkaError denied =
         access.check_topic(kDeleteAny.or_on_topic(Operation::remove), victim.name);
     if (denied != KafkaError::none) {
@@ -90,10 +92,14 @@ rt::Task<void> identify(Access access, std::vector<Victim>& victims) {
   }
 }
 
-rt::Task<void> remove(Broker& broker, std::vector<Victim>& victims, MonoTime deadline) {
+rt::Task<void> remove(Broker& broker, const RequestContext& context, std::vector<Victim>& victims,
+                      MonoTime deadline) {
   std::vector<TopicId> ids;
-  for (const Victim& victim : victims)
+  for (Victim& victim : victims) {
+    if (victim.good() && !admit_mutation(broker, context, victim.partitions))
+      victim.refuse(KafkaError::throttling_quota_exceeded, kMutationsExceededText);
     if (victim.good()) ids.push_back(victim.id);
+  }
   if (ids.empty()) co_return;
   const auto outcomes = co_await broker.engine().delete_topics(std::move(ids), deadline);
   std::size_t next = 0;
@@ -104,6 +110,7 @@ rt::Task<void> remove(Broker& broker, std::vector<Victim>& victims, MonoTime dea
       victim.refuse(to_kafka(ApiClass::admin, outcome.failure->code), outcome.failure->message);
     else if (outcome.refusal != api::Refusal::none)
       victim.refuse(to_kafka(ApiClass::admin, outcome.refusal), refusal_text(outcome.refusal));
+    if (outcome.refusal != api::Refusal::none) refund_mutation(broker, context, victim.partitions);
   }
 }
 
@@ -117,7 +124,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   if (config::broker_boolean(broker.config_sources(), "delete.topic.enable")) {
     const Access access(broker, context, deadline);
     co_await identify(access, victims);
-    co_await remove(broker, victims, deadline);
+    co_await remove(broker, context, victims, deadline);
     for (const Victim& victim : victims)
       if (victim.good())
         access.note_change({Operation::remove, Resource::topic(victim.name), "deleted"});

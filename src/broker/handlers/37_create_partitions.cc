@@ -2,6 +2,7 @@
 //
 //   v0  a greater number of partitions; assignments; `validate_only`
 //   v2  flexible encoding
+//   v3  THROTTLING_QUOTA_EXCEEDED (KIP-599)
 //
 // A number that does not grow is INVALID_PARTITIONS. Manual assignments must name exactly the new
 // partitions, and place nothing. A topic named twice is INVALID_REQUEST.
@@ -60,18 +61,28 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   for (const Asked& asked : request.topics) ++times[asked.name];
   std::vector<Problem> problems;
   std::vector<api::GrowTopic> wanted;
+  std::vector<std::int32_t> added;
   for (const Asked& asked : request.topics) {
     const Lookup found = topics.find(asked.name);
     problems.push_back(times[asked.name] > 1 ? Problem{KafkaError::invalid_request,
                                                        "The topic is named more than once."}
                                              : check(found, asked));
-    if (problems.back().error == KafkaError::none) wanted.push_back({found.topic->id, asked.count});
+    if (problems.back().error != KafkaError::none || request.validate_only) continue;
+    const std::int32_t more = asked.count - found.topic->partitions;
+    if (!admit_mutation(broker, context, more)) {
+      problems.back() = {KafkaError::throttling_quota_exceeded, kMutationsExceededText};
+      continue;
+    }
+    wanted.push_back({found.topic->id, asked.count});
+    added.push_back(more);
   }
-  if (!wanted.empty() && !request.validate_only) {
+  if (!wanted.empty()) {
     const auto outcomes = co_await broker.engine().create_partitions(std::move(wanted), deadline);
     std::size_t next = 0;
     for (Problem& problem : problems)
       if (problem.error == KafkaError::none) problem = problem_of(outcomes.at(next++));
+    for (std::size_t i = 0; i < outcomes.size(); ++i)
+      if (outcomes[i].refusal != api::Refusal::none) refund_mutation(broker, context, added[i]);
   }
   Response response;
   for (std::size_t i = 0; i < problems.size(); ++i) {

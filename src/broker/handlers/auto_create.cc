@@ -5,6 +5,7 @@
 #include "broker/error_map.h"
 #include "broker/handlers/create_topics_check.h"
 #include "broker/limits.h"
+#include "broker/quotas/throttle.h"
 #include "broker/topic_names.h"
 
 namespace weir::broker::handlers {
@@ -30,6 +31,7 @@ rt::Task<CreationErrors> auto_create(const Access& access, const TopicView& exis
   CreationErrors errors;
   const config::Sources sources = broker.config_sources();
   if (!config::broker_boolean(sources, "auto.create.topics.enable")) co_return errors;
+  const auto partitions = narrow<std::int32_t>(config::broker_integer(sources, "num.partitions"));
   std::vector<api::NewTopic> topics;
   for (std::string& name : creatable(existing, names)) {
     if (const KafkaError denied = access.check_topic(kRightToCreate, name);
@@ -41,11 +43,10 @@ rt::Task<CreationErrors> auto_create(const Access& access, const TopicView& exis
       errors[name] = KafkaError::invalid_topic_exception;
       continue;
     }
-    topics.push_back(
-        {.name = std::move(name),
-         .partitions = narrow<std::int32_t>(config::broker_integer(sources, "num.partitions")),
-         .replication_factor =
-             narrow<std::int16_t>(config::broker_integer(sources, "default.replication.factor"))});
+    topics.push_back({.name = std::move(name),
+                      .partitions = partitions,
+                      .replication_factor = narrow<std::int16_t>(
+                          config::broker_integer(sources, "default.replication.factor"))});
   }
   if (topics.empty()) co_return errors;
   std::vector<std::string> asked;
@@ -54,8 +55,10 @@ rt::Task<CreationErrors> auto_create(const Access& access, const TopicView& exis
   const auto outcomes = co_await broker.engine().create_topics(std::move(topics), deadline);
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     const api::CreateTopicOutcome& outcome = outcomes[i];
-    if (outcome.ok())
+    if (outcome.ok()) {
       access.note_change({Operation::create, Resource::topic(asked[i]), "created on first use"});
+      charge_mutation(broker, access.context(), partitions);
+    }
     if (outcome.ok() || outcome.refusal == api::Refusal::topic_exists) continue;
     errors[asked[i]] = outcome.failure ? to_kafka(ApiClass::metadata, outcome.failure->code)
                                        : to_kafka(ApiClass::metadata, outcome.refusal);

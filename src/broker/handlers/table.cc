@@ -40,6 +40,8 @@ const HandlerTable& handler_table() {
       {45, Order::reads, alter_partition_reassignments},
       {46, Order::reads, list_partition_reassignments},
       {47, Order::writes, offset_delete},
+      {48, Order::reads, describe_client_quotas},
+      {49, Order::writes, alter_client_quotas},
       {50, Order::reads, describe_user_scram_credentials},
       {51, Order::writes, alter_user_scram_credentials},
       {55, Order::reads, describe_quorum},

@@ -3,6 +3,7 @@
 
 #include "broker/handlers/testing/group_apis.h"
 #include "broker/testing/batches.h"
+#include "wire/alter_client_quotas.h"
 #include "wire/alter_configs.h"
 #include "wire/alter_partition_reassignments.h"
 #include "wire/alter_replica_log_dirs.h"
@@ -17,6 +18,7 @@
 #include "wire/delete_records.h"
 #include "wire/delete_topics.h"
 #include "wire/describe_acls.h"
+#include "wire/describe_client_quotas.h"
 #include "wire/describe_cluster.h"
 #include "wire/describe_configs.h"
 #include "wire/describe_log_dirs.h"
@@ -57,6 +59,7 @@ std::int16_t first_error(const Part& part) {
   };
   if constexpr (requires { part.responses; }) search(part.responses);
   if constexpr (requires { part.results; }) search(part.results);
+  if constexpr (requires { part.entries.begin(); }) search(part.entries);
   if constexpr (requires { part.filter_results; }) search(part.filter_results);
   if constexpr (requires { part.coordinators; }) search(part.coordinators);
   if constexpr (requires { part.groups; }) search(part.groups);
@@ -229,6 +232,10 @@ inline std::vector<Row> about_the_cluster() {
 
 inline std::vector<Row> about_security() {
   return {
+      {call<DescribeClientQuotasResponse>(DescribeClientQuotasRequest{}, 1),
+       {"describe_configs cluster"}},
+      {call<AlterClientQuotasResponse>(AlterClientQuotasRequest{.entries = {{}}}, 1),
+       {"alter_configs cluster"}},
       {call<DescribeAclsResponse>(DescribeAclsRequest{}, 3), {"describe cluster"}},
       {call<CreateAclsResponse>(CreateAclsRequest{.creations = {{}}}, 3), {"alter cluster"}},
       {call<DeleteAclsResponse>(DeleteAclsRequest{.filters = {{}}}, 3), {"alter cluster"}},

@@ -1,0 +1,61 @@
+#include "broker/quotas/budget.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace weir::broker {
+namespace {
+
+Duration throttle_max(auth::QuotaKind kind) {
+  switch (kind) {
+    case auth::QuotaKind::request_percentage:
+    case auth::QuotaKind::connection_creation_rate: return kShortThrottleMax;
+    case auth::QuotaKind::request_rate: return kRequestRateThrottleMax;
+    default: return kThrottleMax;
+  }
+}
+
+}  // namespace
+
+void Budget::advance(MonoTime now) {
+  now_ = std::max(now_, now);
+  window_.advance(now_);
+  bucket_.refill(now_, quota_);
+}
+
+void Budget::add(double amount) {
+  window_.add(amount);
+  if (uses_bucket()) bucket_.take(amount);
+}
+
+Duration Budget::charge(double amount) {
+  add(amount);
+  return throttle_for(-room());
+}
+
+Duration Budget::try_charge(double amount) {
+  const bool must_fit = !uses_bucket() && window_.total() > 0;
+  const Duration delay = throttle_for((must_fit ? amount : 0) - room());
+  if (delay == 0ms) add(amount);
+  return delay;
+}
+
+double Budget::portion() const {
+  return std::max(room(), quota_ * in_seconds(window_.shape().sample));
+}
+
+double Budget::room() const {
+  if (uses_bucket()) return quota_ * in_seconds(window_.shape().length()) - bucket_.missing();
+  return quota_ * in_seconds(window_.span()) - window_.total();
+}
+
+Duration Budget::throttle_for(double excess) {
+  if (excess <= 0) return 0ms;
+  const double seconds = std::min(excess / quota_, in_seconds(throttle_max(kind_)));
+  const Duration delay = std::max<Duration>(std::llround(seconds * 1000) * 1ms, 1ms);
+  const WindowShape& shape = window_.shape();
+  throttled_until_ = now_ + std::max(delay + 2 * shape.sample, shape.length());
+  return delay;
+}
+
+}  // namespace weir::broker
