@@ -238,7 +238,7 @@ rt::Task<Result<void>> BrokerProcess::start() {
   watches_.spawn(reserve_->watch([this](const auto& report) { note_space(report); }));
   WEIR_CO_TRY(co_await retry_.run(kStartMax, [this](MonoTime by) { return engine_->start(by); }));
   const broker::BrokerParts parts{*engine_, workers_, random_, memory_, metrics_, logger_, kafka_};
-  security_ = std::make_unique<Security>(parts, options_);
+  security_ = std::make_unique<Security>(parts, options_, environment_);
   WEIR_CO_TRY(
       co_await retry_.run(kStartMax, [this](MonoTime by) { return security_->create_admin(by); }));
   security_->start();

@@ -27,13 +27,15 @@ Result<broker::SignInOptions> sign_in_options(const BrokerOptions& options,
   return broker::sign_in_options(given, listeners);
 }
 
-Security::Security(const broker::BrokerParts& parts, const BrokerOptions& options)
+Security::Security(const broker::BrokerParts& parts, const BrokerOptions& options,
+                   const cli::Environment& environment)
     : parts_(parts),
       options_(options),
       quotas_(parts),
       audit_(parts.log, parts.metrics),
       authorizer_(parts.engine.security(), broker::rights_options(parts.given)),
-      sign_in_(parts, sign_in_options(options, parts.given).value()) {
+      issuer_access_(sign_in_options(options, parts.given).value(), environment),
+      sign_in_(parts, sign_in_options(options, parts.given).value(), issuer_access_.sources()) {
   parts_.quotas = &quotas_;
   parts_.audit = &audit_;
   parts_.authorizer = &authorizer_;
@@ -93,7 +95,10 @@ void Security::start() {
 
 void Security::stop() { sign_in_.stop(); }
 
-rt::Task<void> Security::join() { co_await sign_in_.join(); }
+rt::Task<void> Security::join() {
+  co_await issuer_access_.stop(parts_.engine.loop());
+  co_await sign_in_.join();
+}
 
 void Security::warn_of_no_way_in() const {
   std::string advice = "run `weir user create NAME --store URL`";

@@ -3,6 +3,7 @@
 // It is made once the engine has started, lives on the engine's loop, and outlives the broker.
 #pragma once
 
+#include "app/issuer_access.h"
 #include "app/options.h"
 #include "broker/access/acl_authorizer.h"
 #include "broker/access/audit_log.h"
@@ -21,7 +22,8 @@ Result<broker::SignInOptions> sign_in_options(const BrokerOptions& options,
 class Security {
  public:
   /// All that `parts` refers to outlives this object, as do `options`, which have been checked.
-  Security(const broker::BrokerParts& parts, const BrokerOptions& options);
+  Security(const broker::BrokerParts& parts, const BrokerOptions& options,
+           const cli::Environment& environment);
 
   /// Returns the parts that were given, completed by those of security.
   const broker::BrokerParts& parts() const { return parts_; }
@@ -44,6 +46,7 @@ class Security {
   broker::Quotas quotas_;
   broker::AuditLog audit_;
   broker::AclAuthorizer authorizer_;
+  IssuerAccess issuer_access_;
   broker::SignIn sign_in_;
 };
 

@@ -17,6 +17,13 @@ inline constexpr std::size_t kSaltBytesMax = 256;
 inline constexpr std::size_t kScramMessageBytesMax = 4'096;
 static_assert(kScramMessageBytesMax > 6 * kUserBytesMax);
 
+/// The header of a token is parsed before anything is known about its sender.
+inline constexpr std::size_t kJwtBytesMax = std::size_t{32} << 10;
+inline constexpr std::size_t kJwtHeaderBytesMax = std::size_t{4} << 10;
+/// Further keys of an issuer are left out.
+inline constexpr std::size_t kIssuerKeysMax = 100;
+inline constexpr std::size_t kKeySetBytesMax = std::size_t{1} << 20;
+
 /// Made-up credentials imitate at most this many sorts of real ones.
 inline constexpr std::size_t kDecoyShapesMax = 64;
 

@@ -1,5 +1,12 @@
 """Sign-in on the real program, with librdkafka as the client. tests/compat has the other libraries."""
+import base64
+import functools
+import http.server
+import json
 import struct
+import subprocess
+import threading
+import time
 
 from harness import installs
 from harness.broker import BAD_LOG, free_port
@@ -84,3 +91,47 @@ class Passwords(SignInCase):
         self.assertIn("weir user create al", broker.log())
         self.assertNotIn("hunter2", broker.log())
         self.assertFalse((self.fleet.work / "store").exists())
+
+
+def base64url(data):
+    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
+
+
+def openssl(*words, data=b""):
+    return subprocess.run(["openssl", *words], input=data, capture_output=True, check=True).stdout
+
+
+class QuietFiles(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
+
+
+class OAuth(SignInCase):
+    def publish(self, key_id):
+        """Replaces the issuer's key, and returns a client's message with a token that the new one has signed."""
+        key = self.fleet.work / f"{key_id}.pem"
+        key.write_bytes(openssl("genrsa", "2048"))
+        modulus = bytes.fromhex(openssl("rsa", "-in", key, "-noout", "-modulus").decode().split("=")[1])
+        keys = [{"kty": "RSA", "kid": key_id, "n": base64url(modulus), "e": "AQAB"}]
+        (self.fleet.work / "keys.json").write_text(json.dumps({"keys": keys}))
+        parts = ({"alg": "RS256", "kid": key_id}, {"iss": "me", "aud": "weir", "sub": "al", "exp": time.time() + 600})
+        signed = ".".join(base64url(json.dumps(part).encode()) for part in parts)
+        return f"n,,\1auth=Bearer {signed}.{base64url(openssl('dgst', '-sha256', '-sign', key, data=signed.encode()))}\1\1"
+
+    def follows_a_rotation(self, url):
+        old = self.publish("old")
+        broker = self.start("--set", f"sasl.oauthbearer.jwks.endpoint.url={url}", "--set", "sasl.oauthbearer.expected.issuer=me",
+                            "--set", "sasl.oauthbearer.expected.audience=weir", no_proxy="127.0.0.1")
+        self.assertEqual(self.offer(broker, "OAUTHBEARER", old)[1], 0)
+        self.assertEqual(self.offer(broker, "OAUTHBEARER", self.publish("new"))[1], 0)
+        self.end(broker)
+
+    def test_keys_come_from_a_file(self):
+        self.follows_a_rotation(f"file://{self.fleet.work}/keys.json")
+
+    def test_keys_come_from_a_web_server(self):
+        files = functools.partial(QuietFiles, directory=self.fleet.work)
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), files))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        self.follows_a_rotation(f"http://127.0.0.1:{server.server_port}/keys.json")

@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "auth/oauth_bearer.h"
 #include "broker/sign_in/limits.h"
+#include "broker/sign_in/users.h"
 
 namespace weir::broker {
 
@@ -11,6 +13,8 @@ rt::Task<Result<Exchange::Step>> Exchange::step(std::string_view token) {
   Result<Step> result;
   if (mechanism_.name == kPlain)
     result = co_await plain(token);
+  else if (mechanism_.name == kOAuthBearer)
+    result = co_await oauth_bearer(token);
   else if (!scram_)
     result = co_await scram_first(token);
   else
@@ -44,6 +48,22 @@ rt::Task<Result<Exchange::Step>> Exchange::plain(std::string_view token) {
       co_await sign_in_.check_login(std::move(*login), connection_.peer.host);
   if (!identity) co_return std::unexpected(identity.error());
   co_return Step{.identity = std::move(*identity)};
+}
+
+/// A refusal comes at once. The RFC first sends a challenge, which some clients take for a yes.
+rt::Task<Result<Exchange::Step>> Exchange::oauth_bearer(std::string_view token) {
+  const Result<auth::BearerMessage> message = auth::parse_bearer_message(token);
+  if (!message) co_return std::unexpected(message.error());
+  co_await rt::resume_on(engine_loop_);
+  const Result<auth::Bearer> bearer =
+      co_await sign_in_.bearers(connection_.listener).check(message->token, connection_.peer.host);
+  if (!bearer) co_return std::unexpected(bearer.error());
+  user_ = bearer->user;
+  if (!message->acts_as.empty() && message->acts_as != user_)
+    co_return fail(ErrorCode::invalid_argument, "the authorization id is not the token's user");
+  co_return Step{.identity = Identity{.principal = principal_of(user_),
+                                      .proof = IdentityProof::oauth,
+                                      .expires = bearer->expires}};
 }
 
 rt::Task<Result<Exchange::Step>> Exchange::scram_first(std::string_view token) {

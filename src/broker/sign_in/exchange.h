@@ -38,6 +38,7 @@ class Exchange {
 
  private:
   rt::Task<Result<Step>> plain(std::string_view token);
+  rt::Task<Result<Step>> oauth_bearer(std::string_view token);
   rt::Task<Result<Step>> scram_first(std::string_view token);
   rt::Task<Result<Step>> scram_final(std::string_view token);
 

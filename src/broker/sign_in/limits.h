@@ -34,6 +34,11 @@ inline constexpr std::size_t kWaitingChecksPerAddressMax = 256;
 inline constexpr int kRestPerFailedWork = 4;
 inline constexpr Duration kRestMax = 50ms;
 
+/// Tokens that fit no known key cause at most one fetch of the issuer's keys in this time.
+inline constexpr Duration kKeyFetchGapMin = 2s;
+inline constexpr Duration kKeyFetchMax = 10s;
+static_assert(kKeyFetchGapMin < kSignInWaitMax);
+
 /// A broker looks this often for sessions whose credential is gone.
 inline constexpr Duration kGrantCheckInterval = 1s;
 /// A change that the broker makes by itself may take this long, and is then tried again as late.

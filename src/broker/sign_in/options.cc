@@ -12,6 +12,10 @@
 namespace weir::broker {
 namespace {
 
+constexpr std::string_view kKeysUrl = "sasl.oauthbearer.jwks.endpoint.url";
+constexpr std::string_view kKafkasClasses = "org.apache.kafka.common.security.";
+constexpr Duration kBackoffMin = 100ms;
+
 /// Reads the options of one listener, or of one of its mechanisms.
 struct OptionReader {
   const config::StaticValues& given;
@@ -45,7 +49,7 @@ std::unexpected<Error> invalid(std::string why) {
 Result<void> refuse_other_sources_of_users(const OptionReader& options) {
   WEIR_TRY(refuse_jaas_users(options.text("sasl.jaas.config")));
   const std::string handler = options.text("sasl.server.callback.handler.class");
-  if (handler.empty() || handler.starts_with("org.apache.kafka.common.security.")) return {};
+  if (handler.empty() || handler.starts_with(kKafkasClasses)) return {};
   return invalid("sasl.server.callback.handler.class: weir cannot run the Java class " + handler +
                  "; leave the option out, and add users with `weir user create`");
 }
@@ -53,7 +57,50 @@ Result<void> refuse_other_sources_of_users(const OptionReader& options) {
 std::vector<std::string> mechanism_names(const OptionReader& options) {
   if (options.has("sasl.enabled.mechanisms"))
     return config::split_list(options.text("sasl.enabled.mechanisms"));
-  return {"SCRAM-SHA-256", "SCRAM-SHA-512", std::string(kPlain)};
+  std::vector<std::string> names = {"SCRAM-SHA-256", "SCRAM-SHA-512", std::string(kPlain)};
+  if (OptionReader{options.given, {options.scope.listener, kOAuthBearer}}.has(kKeysUrl))
+    names.emplace_back(kOAuthBearer);
+  return names;
+}
+
+/// Without these two checks, a token that was meant for any other service would open the cluster.
+Result<auth::JwtRules> read_jwt_rules(const OptionReader& options) {
+  for (const std::string claim : {"issuer", "audience"}) {
+    const std::string expected = "sasl.oauthbearer.expected." + claim;
+    const std::string waiver = "sasl.oauthbearer.allow.unverified." + claim;
+    if (config::split_list(options.text(expected)).empty() && options.text(waiver) != "true")
+      return invalid("OAUTHBEARER needs " + expected + ", or else " + waiver + "=true");
+  }
+  auth::JwtRules rules{
+      .audiences = config::split_list(options.text("sasl.oauthbearer.expected.audience")),
+      .clock_skew = std::max(options.integer("sasl.oauthbearer.clock.skew.seconds") * 1s, 0s),
+      .user_claim = options.text("sasl.oauthbearer.sub.claim.name")};
+  if (std::string issuer = options.text("sasl.oauthbearer.expected.issuer"); !issuer.empty())
+    rules.issuer = std::move(issuer);
+  return rules;
+}
+
+Result<OAuthOptions> read_oauth(const OptionReader& options) {
+  const std::string prefix = "sasl.oauthbearer.jwks.endpoint.";
+  OAuthOptions oauth{
+      .keys_url = options.text(kKeysUrl),
+      .refresh_interval = std::max(options.millis(prefix + "refresh.ms"), kBackoffMin),
+      .backoff_min = std::max(options.millis(prefix + "retry.backoff.ms"), kBackoffMin)};
+  oauth.backoff_max = std::max(options.millis(prefix + "retry.backoff.max.ms"), oauth.backoff_min);
+  // Java also writes a file's URL with one slash.
+  for (const std::string_view scheme : {"file:///", "file:/"})
+    if (!oauth.keys_file && oauth.keys_url.starts_with(scheme))
+      oauth.keys_file = oauth.keys_url.substr(scheme.size() - 1);
+  if (!oauth.keys_file && !oauth.keys_url.starts_with("https://") &&
+      !oauth.keys_url.starts_with("http://"))
+    return invalid("OAUTHBEARER needs " + std::string(kKeysUrl) +
+                   " with https://, http:// or file:///; unsigned tokens are never accepted");
+  if (!options.text("sasl.oauthbearer.jwt.validator.class").starts_with(kKafkasClasses))
+    return invalid("sasl.oauthbearer.jwt.validator.class: weir cannot run a Java class");
+  Result<auth::JwtRules> rules = read_jwt_rules(options);
+  if (!rules) return std::unexpected(rules.error());
+  oauth.rules = std::move(*rules);
+  return oauth;
 }
 
 Result<SaslListener> read_listener(const config::StaticValues& given, std::string_view name) {
@@ -64,11 +111,16 @@ Result<SaslListener> read_listener(const config::StaticValues& given, std::strin
       .failure_delay = options.millis("connection.failed.authentication.delay.ms"),
       .frame_bytes_max = std::min(static_cast<std::size_t>(frame_bytes), kSignInFrameBytesMax)};
   for (const std::string& mechanism : mechanism_names(options)) {
-    if (mechanism != kPlain && !auth::scram_mechanism_of(mechanism))
+    if (mechanism != kPlain && mechanism != kOAuthBearer && !auth::scram_mechanism_of(mechanism))
       return invalid("sasl.enabled.mechanisms: weir does not have " + mechanism +
-                     "; there are SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN");
+                     "; there are SCRAM-SHA-256, SCRAM-SHA-512, PLAIN and OAUTHBEARER");
     const OptionReader own{given, {.listener = name, .mechanism = mechanism}};
     WEIR_TRY(refuse_other_sources_of_users(own));
+    if (mechanism == kOAuthBearer) {
+      Result<OAuthOptions> oauth = read_oauth(own);
+      if (!oauth) return std::unexpected(oauth.error());
+      listener.oauth = std::move(*oauth);
+    }
     OfferedMechanism& offered = listener.mechanisms.emplace_back(OfferedMechanism{mechanism});
     if (const Duration lifetime = own.millis("connections.max.reauth.ms"); lifetime > 0ms)
       offered.lifetime_max = lifetime;

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/jwt.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "broker/config/sources.h"
@@ -19,6 +20,18 @@
 namespace weir::broker {
 
 inline constexpr std::string_view kPlain = "PLAIN";
+inline constexpr std::string_view kOAuthBearer = "OAUTHBEARER";
+
+struct OAuthOptions {
+  std::string keys_url;
+  /// This is the path in the URL, if that names a file.
+  std::optional<std::string> keys_file;
+  Duration refresh_interval{};
+  /// After a failed fetch, the pause doubles from the first of these to the second.
+  Duration backoff_min{};
+  Duration backoff_max{};
+  auth::JwtRules rules;
+};
 
 struct OfferedMechanism {
   std::string name;
@@ -31,6 +44,8 @@ struct SaslListener {
   /// A failure is answered no sooner than `connection.failed.authentication.delay.ms`.
   Duration failure_delay{};
   std::size_t frame_bytes_max = 0;
+  /// These options are there if OAUTHBEARER is offered.
+  std::optional<OAuthOptions> oauth;
 
   /// Returns null unless the mechanism is offered.
   const OfferedMechanism* find(std::string_view mechanism) const;

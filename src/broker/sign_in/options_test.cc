@@ -36,6 +36,19 @@ TEST(SignInOptions, refuses_what_would_not_work_as_meant) {
   EXPECT_THAT(problem({{"sasl.server.callback.handler.class", "my.Ldap"}}), HasSubstr("my.Ldap"));
 }
 
+TEST(SignInOptions, oauth_is_offered_where_there_are_keys_and_needs_issuer_and_audience) {
+  config::StaticValues given{
+      {"listener.name.in.oauthbearer.sasl.oauthbearer.jwks.endpoint.url", "file:/etc/keys"}};
+  EXPECT_THAT(problem(given), HasSubstr("needs sasl.oauthbearer.expected.issuer"));
+  given["sasl.oauthbearer.expected.issuer"] = "me";
+  EXPECT_THAT(problem(given), HasSubstr("needs sasl.oauthbearer.expected.audience"));
+  given["sasl.oauthbearer.allow.unverified.audience"] = "TRUE";
+  const SignInOptions options = sign_in_options(given, {"IN", "OUT"}).value();
+  EXPECT_EQ(options.listeners.at("IN").oauth.value().keys_file, "/etc/keys");
+  EXPECT_EQ(options.listeners.at("OUT").find(kOAuthBearer), nullptr);
+  EXPECT_THAT(problem({{"sasl.enabled.mechanisms", "OAUTHBEARER"}}), HasSubstr("unsigned tokens"));
+}
+
 TEST(SignInOptions, a_jaas_list_of_users_is_refused_with_its_replacement_and_no_password) {
   EXPECT_THAT(problem({{"listener.name.in.plain.sasl.jaas.config",
                         R"(a.PlainLoginModule required username="al" password="x \" user_pw=1"

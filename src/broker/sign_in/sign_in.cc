@@ -21,7 +21,7 @@ Error store_is_away() { return {ErrorCode::timed_out, "the store did not answer 
 
 }  // namespace
 
-SignIn::SignIn(const BrokerParts& parts, SignInOptions options)
+SignIn::SignIn(const BrokerParts& parts, SignInOptions options, KeySources key_sources)
     : engine_(parts.engine),
       random_(parts.random),
       options_(std::move(options)),
@@ -31,16 +31,21 @@ SignIn::SignIn(const BrokerParts& parts, SignInOptions options)
       turns_(engine_.loop()),
       passwords_(parts, turns_),
       stopped_(engine_.loop()),
-      tasks_(engine_.loop()) {}
+      tasks_(engine_.loop()) {
+  for (const auto& [name, listener] : options_.listeners)
+    if (listener.oauth) bearers_.try_emplace(name, parts, key_sources, *listener.oauth, turns_);
+}
 
 void SignIn::start() {
   tasks_.spawn(watch_grants());
   if (!options_.listeners.empty()) tasks_.spawn(provide_decoy_key());
+  for (auto& [name, bearers] : bearers_) tasks_.spawn(bearers.issuer().run());
 }
 
 void SignIn::stop() {
   stopping_ = true;
   stopped_.notify_all();
+  for (auto& [name, bearers] : bearers_) bearers.issuer().stop();
 }
 
 const SaslListener* SignIn::listener(std::string_view name) const {
@@ -49,7 +54,7 @@ const SaslListener* SignIn::listener(std::string_view name) const {
 }
 
 std::vector<std::string> SignIn::listeners_without_way_in() const {
-  std::set<std::string_view> usable;
+  std::set<std::string_view> usable = {kOAuthBearer};
   for (const auto& [key, value] : engine_.security().records(SecurityKind::credential))
     if (const auto name = auth::parse_credential_key(key))
       usable.insert({kPlain, to_string(name->mechanism)});

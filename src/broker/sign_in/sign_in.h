@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "auth/plain.h"
 #include "broker/broker.h"
 #include "broker/sign_in/accounts.h"
+#include "broker/sign_in/bearer_checker.h"
 #include "broker/sign_in/options.h"
 #include "broker/sign_in/paced_barrier.h"
 #include "broker/sign_in/password_checker.h"
@@ -27,12 +29,12 @@ namespace weir::broker {
 
 class SignIn {
  public:
-  /// All that `parts` refers to outlives this object.
-  SignIn(const BrokerParts& parts, SignInOptions options);
+  /// All that `parts` and `key_sources` refer to outlives this object.
+  SignIn(const BrokerParts& parts, SignInOptions options, KeySources key_sources);
 
   void start();
   void stop();
-  /// Ends soon after `stop`, or else when the engine stops.
+  /// Ends soon after `stop`, or else when the engine and the HTTP client stop.
   rt::Task<void> join() { return tasks_.join(); }
 
   /// Returns null for a listener without SASL. Any thread may call these two.
@@ -58,6 +60,8 @@ class SignIn {
   Accounts& accounts() { return accounts_; }
   std::string new_nonce();
   rt::Task<Result<Identity>> check_login(auth::Login login, std::string address);
+  /// The listener must offer OAUTHBEARER.
+  BearerChecker& bearers(const std::string& listener) { return bearers_.at(listener); }
   /// Returns `refusal` if the attempt has seen the current accounts, and otherwise no decision.
   rt::Task<Error> confirm(Error refusal, Attempt attempt);
 
@@ -74,6 +78,7 @@ class SignIn {
   PacedBarrier barrier_;
   WorkTurns turns_;
   PasswordChecker passwords_;
+  std::map<std::string, BearerChecker> bearers_;
   bool stopping_ = false;
   rt::Event stopped_;
   rt::Scope tasks_;

@@ -14,6 +14,7 @@
 #include "broker/sign_in/sign_in.h"
 #include "broker/sign_in/users.h"
 #include "broker/testing/rig.h"
+#include "http/fake_client_for_test.h"
 #include "wire/sasl_authenticate.h"
 #include "wire/sasl_handshake.h"
 
@@ -25,10 +26,12 @@ class SaslRig {
  public:
   explicit SaslRig(const HandlerTable& table, RigOptions options = {})
       : rig(table, options),
+        web(rig.node.loop()),
         audit(rig.log, metrics),
-        sign_in(parts(), sign_in_options(rig.given, {"SASL"}).value()),
+        sign_in(parts(), sign_in_options(rig.given, {"SASL"}).value(), {.web = &web}),
         broker(parts(&sign_in, options.authorizer), table),
         lane_(rig.node.make_loop()) {
+    web.handler = [](const http::ClientRequest&) { return http::FakeClient::response(404); };
     rig.engine.level = FeatureLevel(2);
     auto bound = bind_listeners(rig.node.network(), lane_, {{"SASL", {"", 0}}}).value();
     port_ = bound.front().listener->local().port;
@@ -63,6 +66,8 @@ class SaslRig {
   FakeSecurity& stored() { return rig.engine.security_state; }
 
   Rig rig;
+  /// The issuer of tokens has no keys until a test gives it a handler.
+  http::FakeClient web;
   Metrics metrics;
   AuditLog audit;
   SignIn sign_in;
