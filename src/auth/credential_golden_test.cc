@@ -1,8 +1,9 @@
-// The record of a credential, as docs/formats/security.md describes it. The keys were computed with
-// Python's hashlib.
+// The records of credentials and delegation tokens, as docs/formats/security.md describes them. The
+// keys were computed with Python's hashlib.
 #include <gtest/gtest.h>
 
 #include "auth/credential.h"
+#include "auth/delegation_token.h"
 #include "auth/fields.h"
 
 namespace weir::auth {
@@ -42,6 +43,23 @@ TEST(CredentialRecord, is_nothing_if_a_field_makes_no_sense) {
   EXPECT_FALSE(parses({"1", "4096", "", keys}));
   EXPECT_FALSE(parses({"1", "4096", "s", ""}));
   EXPECT_FALSE(parse_credential_key(join_fields({"al", "3"})));
+}
+
+TEST(TokenRecord, has_the_documented_bytes_and_is_read_back) {
+  const std::string value =
+      token_value({"id", "U:o", "U:q", join_renewers({"U:a", "U:b"}), 1, 2, 3, "d", "x", "y"});
+  EXPECT_EQ(to_hex(as_bytes(value)),
+            "0003553a6f0003553a710008553a6100553a6200"
+            "000131000132000133000164000178000179");
+  const DelegationToken read = parse_token({"id", value}).value();
+  EXPECT_EQ(token_value(read), value);
+  EXPECT_EQ(read.renewer_list(), (std::vector<std::string_view>{"U:a", "U:b"}));
+  EXPECT_FALSE(parse_token({"id", join_fields({"o", "q", "", "1", "soon", "3", "d", "x", "y"})}));
+}
+
+TEST(TokenRecord, holds_the_digest_of_an_hmac_of_its_id) {
+  EXPECT_EQ(to_hex(as_bytes(hmac_digest(token_hmac(Secret("key"), "id")))),
+            "883930c64c898352ac819bd9c2cf7cbcc1584432b49e3ff4503c08519b2e24d3");
 }
 
 }  // namespace

@@ -5,13 +5,17 @@
 // Each user has one row, and may be named only once in a request, as in Kafka. The valid changes of
 // a request are made together. Sessions outlast a new password, but end when their credential is
 // deleted. A salted password of twice the length holds two forms of a password (auth/credential.h).
+// With the last credential of a user go the delegation tokens that it owns or has asked for.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/security_requests.h"
+#include "broker/limits.h"
 #include "broker/serve.h"
+#include "broker/sign_in/tokens.h"
 #include "broker/sign_in/users.h"
 #include "wire/alter_user_scram_credentials.h"
 
@@ -68,11 +72,38 @@ void add_plans(Plans& plans, const api::SecurityApi& security, const std::vector
   }
 }
 
-api::SecurityChange change_of(const Plans& plans) {
+/// Returns the principals of the users who lose their last credential.
+std::set<std::string, std::less<>> leavers(const api::SecurityApi& security, const Plans& plans) {
+  std::set<std::string, std::less<>> principals;
+  for (const auto& [user, plan] : plans) {
+    const auto remains = [&](auth::ScramMechanism mechanism) {
+      return mechanism != plan.mechanism && find_credential(security, {user, mechanism});
+    };
+    if (!plan.problem && !plan.write.value && std::ranges::none_of(auth::kScramMechanisms, remains))
+      principals.insert(principal_of(user));
+  }
+  return principals;
+}
+
+api::SecurityChange change_of(const api::SecurityApi& security, const Plans& plans) {
   api::SecurityChange change;
+  if (const auto gone = leavers(security, plans); !gone.empty())
+    change = removal_of_tokens(security, [&](const auth::DelegationToken& token) {
+      return gone.contains(token.owner) || gone.contains(token.requester);
+    });
   for (const auto& [user, plan] : plans)
     if (!plan.problem) change.writes.push_back(plan.write);
   return change;
+}
+
+rt::Task<SecurityProblem> carry_out(Access access, const Plans& plans) {
+  for (int tries = 1;; ++tries) {
+    api::SecurityChange change = change_of(access.broker().engine().security(), plans);
+    if (change.writes.empty()) co_return SecurityProblem();
+    const api::Outcome outcome = co_await change_security(access, std::move(change));
+    if (outcome.refusal != api::Refusal::guard_mismatch || tries == kGuardTriesMax)
+      co_return problem_of_change(outcome);
+  }
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
@@ -86,9 +117,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     add_plans(plans, broker.engine().security(), request.deletions);
     add_plans(plans, broker.engine().security(), request.upsertions);
   }
-  SecurityProblem unmade;
-  if (api::SecurityChange change = change_of(plans); !change.writes.empty())
-    unmade = problem_of_change(co_await change_security(access, std::move(change)));
+  const SecurityProblem unmade = co_await carry_out(access, plans);
 
   Response response;
   for (const auto& [user, plan] : plans) {

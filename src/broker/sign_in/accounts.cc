@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/sign_in/tokens.h"
 #include "broker/sign_in/users.h"
 
 namespace weir::broker {
@@ -20,7 +21,24 @@ Account Accounts::of_user(auth::CredentialName name) {
   return {.credential = std::move(*real), .identity = std::move(identity)};
 }
 
-std::uint64_t Accounts::version() const { return security_.version(SecurityKind::credential); }
+Account Accounts::of_token(auth::CredentialName name, WallMillis now) {
+  const std::optional<auth::DelegationToken> token = find_token(security_, name.user);
+  std::optional<auth::Credential> real;
+  if (token && token->expires_ms > now.value && !keys_.token_key.empty() &&
+      token->hmac_digest == auth::hmac_digest(auth::token_hmac(keys_.token_key, token->id)))
+    real = token->credential(name.mechanism);
+  // No user has this name. The decoy of the name itself would show whether its user is real.
+  if (!real) return {.credential = decoys().make({'\0' + std::string(name.user), name.mechanism})};
+  return {.credential = std::move(*real),
+          .identity = Identity{.principal = std::string(token->owner),
+                               .proof = IdentityProof::delegation_token,
+                               .grant = grant_on({SecurityKind::token, std::string(token->id), 0}),
+                               .expires = WallMillis(token->expires_ms)}};
+}
+
+std::uint64_t Accounts::version() const {
+  return security_.version(SecurityKind::credential) + security_.version(SecurityKind::token);
+}
 
 void Accounts::withdraw_lost_grants() {
   if (std::exchange(grants_version_, version()) == version()) return;
@@ -39,6 +57,7 @@ std::shared_ptr<const Grant> Accounts::grant_on(Ground ground) {
 
 bool Accounts::stands(const Ground& ground) const {
   const auto& [kind, key, serial] = ground;
+  if (kind == SecurityKind::token) return find_token(security_, key).has_value();
   const std::optional<auth::Credential> credential =
       find_credential(security_, *auth::parse_credential_key(key));
   return credential && credential->serial == serial;
@@ -50,7 +69,7 @@ const auth::Decoys& Accounts::decoys() {
   if (std::exchange(decoys_version_, current) == current) return decoys_;
   const api::SecurityRecords& secrets = security_.records(SecurityKind::secret);
   const auto shared = secrets.find(auth::kDecoyKeyName);
-  decoys_ = auth::Decoys(shared == secrets.end() ? own_key_ : Secret(shared->second));
+  decoys_ = auth::Decoys(shared == secrets.end() ? keys_.own_decoy_key : Secret(shared->second));
   for (const auto& [key, value] : security_.records(SecurityKind::credential))
     if (const std::optional<auth::CredentialName> name = auth::parse_credential_key(key))
       if (const auto credential = auth::parse_credential(name->mechanism, value))

@@ -1,7 +1,7 @@
 // Accounts: what a name that a client claims stands for.
 //
 // Every name has an account, so that no answer tells whether a user exists: that of an unknown name
-// holds a decoy. Accounts hand out grants, and withdraw them when their credential is deleted.
+// holds a decoy. Accounts hand out grants, and withdraw them when their record is deleted.
 // It is used on the engine's loop. Tests: sign_in_test.cc.
 #pragma once
 
@@ -26,11 +26,18 @@ struct Account {
 
 class Accounts {
  public:
-  /// `own_key` makes the decoys for as long as the cluster has no key for them.
-  Accounts(const api::SecurityApi& security, Secret own_key)
-      : security_(security), own_key_(std::move(own_key)), decoys_(own_key_) {}
+  struct Keys {
+    /// This key makes the decoys for as long as the cluster has none for them.
+    Secret own_decoy_key;
+    /// Only delegation tokens that were made with this key count.
+    Secret token_key;
+  };
+  Accounts(const api::SecurityApi& security, Keys keys)
+      : security_(security), keys_(std::move(keys)), decoys_(keys_.own_decoy_key) {}
 
   Account of_user(auth::CredentialName name);
+  /// The name is the id of a delegation token.
+  Account of_token(auth::CredentialName name, WallMillis now);
   /// Rises whenever a look-up may have another result.
   std::uint64_t version() const;
   void withdraw_lost_grants();
@@ -43,7 +50,7 @@ class Accounts {
   const auth::Decoys& decoys();
 
   const api::SecurityApi& security_;
-  Secret own_key_;
+  Keys keys_;
   auth::Decoys decoys_;
   std::uint64_t decoys_version_ = 0;
   /// There is at most one grant per record, and they are shared for the reason in identity.h.

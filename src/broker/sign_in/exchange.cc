@@ -75,8 +75,10 @@ rt::Task<Result<Exchange::Step>> Exchange::scram_first(std::string_view token) {
   const Result<SignIn::Attempt> attempt = co_await sign_in_.begin_attempt();
   if (!attempt) co_return std::unexpected(attempt.error());
   attempt_ = *attempt;
-  Account account =
-      sign_in_.accounts().of_user({user_, *auth::scram_mechanism_of(mechanism_.name)});
+  const auth::CredentialName name{user_, *auth::scram_mechanism_of(mechanism_.name)};
+  Account account = scram_->names_token()
+                        ? sign_in_.accounts().of_token(name, engine_loop_.wall_now())
+                        : sign_in_.accounts().of_user(name);
   const std::string nonce = sign_in_.new_nonce();
   co_await rt::resume_on(*connection_.lane);
   claimed_ = std::move(account.identity);
@@ -89,7 +91,9 @@ rt::Task<Result<Exchange::Step>> Exchange::scram_final(std::string_view token) {
     co_return fail(ErrorCode::timed_out, "the client took too long to answer the challenge");
   Result<std::string> answer = scram_->finish(token);
   if (!claimed_ || claimed_->is_withdrawn())
-    co_return fail(ErrorCode::invalid_argument, "unknown user, or no password for this mechanism");
+    co_return fail(ErrorCode::invalid_argument,
+                   scram_->names_token() ? "unknown or expired delegation token"
+                                         : "unknown user, or no password for this mechanism");
   if (!answer) co_return std::unexpected(answer.error());
   co_return Step{.answer = std::move(*answer), .identity = std::move(claimed_)};
 }

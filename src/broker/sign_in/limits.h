@@ -3,6 +3,7 @@
 
 #include <cstddef>
 
+#include "api/security.h"
 #include "base/time.h"
 
 namespace weir::broker {
@@ -38,6 +39,13 @@ inline constexpr Duration kRestMax = 50ms;
 inline constexpr Duration kKeyFetchGapMin = 2s;
 inline constexpr Duration kKeyFetchMax = 10s;
 static_assert(kKeyFetchGapMin < kSignInWaitMax);
+
+/// Any user may create delegation tokens, so they must not be able to fill the security records.
+inline constexpr std::size_t kTokensMax = 10'000;
+inline constexpr std::size_t kTokensPerRequesterMax = 2'500;
+/// Owner, requester and renewers of a token may take this much, and all else takes less than 600.
+inline constexpr std::size_t kTokenNamesBytesMax = 1'024;
+static_assert(kTokensMax * (kTokenNamesBytesMax + 600) < api::kSecurityBytesMax / 2);
 
 /// A broker looks this often for sessions whose credential is gone.
 inline constexpr Duration kGrantCheckInterval = 1s;

@@ -130,6 +130,17 @@ Result<SaslListener> read_listener(const config::StaticValues& given, std::strin
   return listener;
 }
 
+std::optional<TokenOptions> read_tokens(const OptionReader& options) {
+  Secret key(options.text("delegation.token.secret.key"));
+  if (key.empty()) return std::nullopt;
+  return TokenOptions{
+      .secret_key = std::move(key),
+      .lifetime_max = options.millis("delegation.token.max.lifetime.ms"),
+      .renewal_period = options.millis("delegation.token.expiry.time.ms"),
+      .removal_interval =
+          std::max(options.millis("delegation.token.expiry.check.interval.ms"), kBackoffMin)};
+}
+
 }  // namespace
 
 const OfferedMechanism* SaslListener::find(std::string_view mechanism) const {
@@ -139,7 +150,7 @@ const OfferedMechanism* SaslListener::find(std::string_view mechanism) const {
 
 Result<SignInOptions> sign_in_options(const config::StaticValues& given,
                                       const std::vector<std::string>& listeners) {
-  SignInOptions options;
+  SignInOptions options{.tokens = read_tokens({given, {}})};
   for (const std::string& name : listeners) {
     Result<SaslListener> listener = read_listener(given, name);
     if (!listener) return with_context(listener.error(), "listener " + name);

@@ -14,6 +14,7 @@
 
 #include "auth/jwt.h"
 #include "base/result.h"
+#include "base/secret.h"
 #include "base/time.h"
 #include "broker/config/sources.h"
 
@@ -51,8 +52,17 @@ struct SaslListener {
   const OfferedMechanism* find(std::string_view mechanism) const;
 };
 
+struct TokenOptions {
+  Secret secret_key;
+  Duration lifetime_max{};
+  Duration renewal_period{};
+  Duration removal_interval{};
+};
+
 struct SignInOptions {
   std::map<std::string, SaslListener, std::less<>> listeners;
+  /// Delegation tokens need `delegation.token.secret.key`.
+  std::optional<TokenOptions> tokens;
 };
 
 /// `listeners` names those that need SASL. Errors: invalid_argument, with the remedy.

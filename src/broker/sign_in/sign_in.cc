@@ -7,6 +7,9 @@
 
 #include "broker/sign_in/limits.h"
 #include "broker/sign_in/random_bytes.h"
+#include "broker/sign_in/tokens.h"
+#include "broker/sign_in/users.h"
+#include "crypto/base64.h"
 
 namespace weir::broker {
 namespace {
@@ -23,10 +26,13 @@ Error store_is_away() { return {ErrorCode::timed_out, "the store did not answer 
 
 SignIn::SignIn(const BrokerParts& parts, SignInOptions options, KeySources key_sources)
     : engine_(parts.engine),
+      workers_(parts.workers),
       random_(parts.random),
       options_(std::move(options)),
       successes_(parts.metrics.counter("weir_sign_ins_total", "Sign-ins that succeeded")),
-      accounts_(engine_.security(), Secret(random_bytes(random_, auth::kDecoyKeyBytes))),
+      accounts_(engine_.security(),
+                {.own_decoy_key = Secret(random_bytes(random_, auth::kDecoyKeyBytes)),
+                 .token_key = options_.tokens ? options_.tokens->secret_key : Secret()}),
       barrier_(engine_),
       turns_(engine_.loop()),
       passwords_(parts, turns_),
@@ -39,6 +45,7 @@ SignIn::SignIn(const BrokerParts& parts, SignInOptions options, KeySources key_s
 void SignIn::start() {
   tasks_.spawn(watch_grants());
   if (!options_.listeners.empty()) tasks_.spawn(provide_decoy_key());
+  if (options_.tokens) tasks_.spawn(remove_expired_tokens());
   for (auto& [name, bearers] : bearers_) tasks_.spawn(bearers.issuer().run());
 }
 
@@ -107,6 +114,20 @@ rt::Task<Error> SignIn::confirm(Error refusal, Attempt attempt) {
   co_return Error{ErrorCode::precondition, refusal.message + ", but users changed meanwhile"};
 }
 
+rt::Task<Result<SignIn::TokenSecrets>> SignIn::new_token(std::string address) {
+  if (!co_await turns_.take(std::move(address), engine_.loop().now() + kSignInWaitMax))
+    co_return fail(ErrorCode::unavailable, "too many passwords are waiting to be hashed");
+  TokenSecrets token;
+  // Command lines would take an id that begins with a dash for an option.
+  while (token.id.empty() || token.id.starts_with('-'))
+    token.id = crypto::base64_encode(random_.id128<Uuid>().view(), crypto::Base64::url_safe);
+  token.hmac = auth::token_hmac(options_.tokens->secret_key, token.id);
+  token.credentials = co_await new_credentials(
+      {engine_, workers_, random_}, Secret(crypto::base64_encode(as_bytes(token.hmac.reveal()))));
+  turns_.give_back();
+  co_return token;
+}
+
 /// Returns false if the broker stops.
 rt::Task<bool> SignIn::pause(Duration time) {
   if (!stopping_) co_await stopped_.wait_until(engine_.loop().now() + time);
@@ -131,6 +152,17 @@ rt::Task<void> SignIn::provide_decoy_key() {
     }
     if (!co_await pause(kChoreMax)) co_return;
   }
+}
+
+/// Every broker does this, from its start on. A removal that loses a race is made the next time.
+rt::Task<void> SignIn::remove_expired_tokens() {
+  do {
+    const std::int64_t now = engine_.loop().wall_now().value;
+    api::SecurityChange removal = removal_of_tokens(
+        engine_.security(), [now](const auto& token) { return token.expires_ms < now; });
+    if (!removal.writes.empty())
+      co_await engine_.security().change(std::move(removal), engine_.loop().now() + kChoreMax);
+  } while (co_await pause(options_.tokens->removal_interval));
 }
 
 }  // namespace weir::broker

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -65,12 +66,24 @@ class SignIn {
   /// Returns `refusal` if the attempt has seen the current accounts, and otherwise no decision.
   rt::Task<Error> confirm(Error refusal, Attempt attempt);
 
+  const std::optional<TokenOptions>& token_options() const { return options_.tokens; }
+  struct TokenSecrets {
+    std::string id;
+    Secret hmac;
+    /// They are in the order of kScramMechanisms.
+    std::vector<auth::Credential> credentials;
+  };
+  /// Tokens must be enabled. Errors: unavailable, if too many wait for the workers.
+  rt::Task<Result<TokenSecrets>> new_token(std::string address);
+
  private:
   rt::Task<bool> pause(Duration time);
   rt::Task<void> watch_grants();
   rt::Task<void> provide_decoy_key();
+  rt::Task<void> remove_expired_tokens();
 
   api::Engine& engine_;
+  rt::Workers& workers_;
   rt::Random& random_;
   const SignInOptions options_;
   Counter& successes_;

@@ -12,6 +12,7 @@
 #include "wire/consumer_group_describe.h"
 #include "wire/consumer_group_heartbeat.h"
 #include "wire/create_acls.h"
+#include "wire/create_delegation_token.h"
 #include "wire/create_partitions.h"
 #include "wire/create_topics.h"
 #include "wire/delete_acls.h"
@@ -21,12 +22,14 @@
 #include "wire/describe_client_quotas.h"
 #include "wire/describe_cluster.h"
 #include "wire/describe_configs.h"
+#include "wire/describe_delegation_token.h"
 #include "wire/describe_log_dirs.h"
 #include "wire/describe_producers.h"
 #include "wire/describe_quorum.h"
 #include "wire/describe_topic_partitions.h"
 #include "wire/describe_user_scram_credentials.h"
 #include "wire/elect_leaders.h"
+#include "wire/expire_delegation_token.h"
 #include "wire/fetch.h"
 #include "wire/get_telemetry_subscriptions.h"
 #include "wire/incremental_alter_configs.h"
@@ -39,6 +42,7 @@
 #include "wire/offset_for_leader_epoch.h"
 #include "wire/produce.h"
 #include "wire/push_telemetry.h"
+#include "wire/renew_delegation_token.h"
 #include "wire/sasl_authenticate.h"
 #include "wire/sasl_handshake.h"
 #include "wire/unregister_broker.h"
@@ -246,6 +250,12 @@ inline std::vector<Row> about_security() {
       {call<AlterUserScramCredentialsResponse>(
            AlterUserScramCredentialsRequest{.deletions = {{"u", 1}}}, 0),
        {"alter cluster"}},
+      // An anonymous client is refused before any right is asked for. delegation_tokens_test.cc
+      // walks the rights of these four: CREATE_TOKENS, DESCRIBE_TOKENS, and DESCRIBE on a token.
+      {call<CreateDelegationTokenResponse>(CreateDelegationTokenRequest{}, 2), {}},
+      {call<RenewDelegationTokenResponse>(RenewDelegationTokenRequest{}, 2), {}},
+      {call<ExpireDelegationTokenResponse>(ExpireDelegationTokenRequest{}, 2), {}},
+      {call<DescribeDelegationTokenResponse>(DescribeDelegationTokenRequest{}, 2), {}},
       {call<ManageRightsResponse>(ManageRightsRequest{}, 0), {"describe cluster"}},
       {call<ManageRightsResponse>(ManageRightsRequest{.check = 0}, 0), {"alter cluster"}},
   };
