@@ -241,7 +241,7 @@ rt::Task<Result<void>> BrokerProcess::start() {
   security_ = std::make_unique<Security>(parts, options_, environment_);
   WEIR_CO_TRY(
       co_await retry_.run(kStartMax, [this](MonoTime by) { return security_->create_admin(by); }));
-  security_->start();
+  security_->start([this] { return engine_->proposer().incarnation(); });
   broker_ = std::make_unique<broker::Broker>(security_->parts(), broker::handlers::handler_table());
   server_ =
       std::make_unique<broker::Server>(*broker_, server_options_, lanes_.all(), std::move(bound_));

@@ -88,16 +88,21 @@ rt::Task<admin::Verdict> Security::judge(admin::Visitor visitor) {
   co_return admin::Verdict::no_right;
 }
 
-void Security::start() {
+void Security::start(std::function<Incarnation()> self) {
+  load_exchange_.start(std::move(self));
   warn_of_no_way_in();
   sign_in_.start();
 }
 
-void Security::stop() { sign_in_.stop(); }
+void Security::stop() {
+  sign_in_.stop();
+  load_exchange_.stop();
+}
 
 rt::Task<void> Security::join() {
   co_await issuer_access_.stop(parts_.engine.loop());
   co_await sign_in_.join();
+  co_await load_exchange_.join();
 }
 
 void Security::warn_of_no_way_in() const {

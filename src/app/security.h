@@ -3,11 +3,14 @@
 // It is made once the engine has started, lives on the engine's loop, and outlives the broker.
 #pragma once
 
+#include <functional>
+
 #include "app/issuer_access.h"
 #include "app/options.h"
 #include "broker/access/acl_authorizer.h"
 #include "broker/access/audit_log.h"
 #include "broker/broker.h"
+#include "broker/quotas/load_exchange.h"
 #include "broker/quotas/quotas.h"
 #include "broker/sign_in/sign_in.h"
 
@@ -33,7 +36,8 @@ class Security {
   /// Decides whether a visitor may read the admin pages.
   rt::Task<admin::Verdict> judge(admin::Visitor visitor);
   /// Begins the work in the background. `join` ends soon after `stop`, or when the engine stops.
-  void start();
+  /// `self` gives this broker's incarnation.
+  void start(std::function<Incarnation()> self);
   void stop();
   rt::Task<void> join();
 
@@ -44,6 +48,7 @@ class Security {
   broker::BrokerParts parts_;
   const BrokerOptions& options_;
   broker::Quotas quotas_;
+  broker::LoadExchange load_exchange_{parts_, quotas_};
   broker::AuditLog audit_;
   broker::AclAuthorizer authorizer_;
   IssuerAccess issuer_access_;

@@ -1,6 +1,7 @@
 // The layouts of the records of quotas against literal bytes (docs/formats/security.md).
 #include <gtest/gtest.h>
 
+#include "auth/load_report.h"
 #include "auth/quota.h"
 
 namespace weir::auth {
@@ -33,6 +34,22 @@ TEST(GoldenQuotas, that_do_not_parse_limit_nobody) {
   EXPECT_FALSE(quota_of_record(kKey.substr(1), "1"));
   EXPECT_FALSE(quota_of_record("\0\1b\0\0\0\0\0\14request_rate"sv, "1"));
   EXPECT_FALSE(quota_of_record("\0\1*\0\0\0\0\0\1x"sv, "1"));
+}
+
+TEST(GoldenLoads, name_the_broker_and_the_budget) {
+  constexpr auto kLoadKey =
+      "\0\040000102030405060708090a0b0c0d0e0f\0\030\0\4=bob\0\0\0\0\0\14request_rate"sv;
+  constexpr auto kValue = "\0\003250\0\0011"sv;
+  const Incarnation broker = Incarnation::from_hex("000102030405060708090a0b0c0d0e0f").value();
+  const QuotaId budget{{.user = {named, "bob"}}, QuotaKind::request_rate};
+  EXPECT_EQ(load_key(broker, budget), kLoadKey);
+  EXPECT_EQ(load_value({0.25, true}), kValue);
+  const LoadReport report = load_report_of(kLoadKey, kValue).value();
+  EXPECT_EQ(report.broker, broker);
+  EXPECT_EQ(report.budget, budget);
+  EXPECT_EQ(report.load, (Load{0.25, true}));
+  EXPECT_FALSE(load_report_of(kLoadKey.substr(1), kValue));
+  EXPECT_FALSE(load_report_of(kLoadKey, "\0\2-1\0\0010"sv));
 }
 
 }  // namespace

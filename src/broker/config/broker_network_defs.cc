@@ -48,6 +48,8 @@ constexpr ConfigDef kBrokerNetworkRows[] = {
      "Bytes of waiting requests after which Kafka stops reading. weir has --memory."},
     {"queued.max.requests", ConfigType::int32, "500", at_least(1), Change::never, "",
      "Waiting requests after which Kafka stops reading."},
+    {"quota.scope", ConfigType::string, "broker", one_of("broker,cluster"), Change::cluster_wide,
+     "", "Whether each broker grants a whole client quota, or all share it. weir's own."},
     {"quota.window.num", ConfigType::int32, "11", at_least(1), Change::never, "",
      "Samples kept for client quotas."},
     {"quota.window.size.seconds", ConfigType::int32, "1", at_least(1), Change::never, "",

@@ -20,7 +20,7 @@ Duration throttle_max(auth::QuotaKind kind) {
 void Budget::advance(MonoTime now) {
   now_ = std::max(now_, now);
   window_.advance(now_);
-  bucket_.refill(now_, quota_);
+  bucket_.refill(now_, rate());
 }
 
 void Budget::add(double amount) {
@@ -41,17 +41,24 @@ Duration Budget::try_charge(double amount) {
 }
 
 double Budget::portion() const {
-  return std::max(room(), quota_ * in_seconds(window_.shape().sample));
+  return std::max(room(), rate() * in_seconds(window_.shape().sample));
+}
+
+auth::Load Budget::load() const {
+  const double per_second = std::max(window_.total() / in_seconds(window_.span()),
+                                     bucket_.missing() / in_seconds(window_.shape().length()));
+  return {per_second / quota_, is_throttled()};
 }
 
 double Budget::room() const {
-  if (uses_bucket()) return quota_ * in_seconds(window_.shape().length()) - bucket_.missing();
-  return quota_ * in_seconds(window_.span()) - window_.total();
+  const double allowed = quota_ * share_.burst;
+  if (uses_bucket()) return allowed * in_seconds(window_.shape().length()) - bucket_.missing();
+  return allowed * in_seconds(window_.span()) - window_.total();
 }
 
 Duration Budget::throttle_for(double excess) {
   if (excess <= 0) return 0ms;
-  const double seconds = std::min(excess / quota_, in_seconds(throttle_max(kind_)));
+  const double seconds = std::min(excess / rate(), in_seconds(throttle_max(kind_)));
   const Duration delay = std::max<Duration>(std::llround(seconds * 1000) * 1ms, 1ms);
   const WindowShape& shape = window_.shape();
   throttled_until_ = now_ + std::max(delay + 2 * shape.sample, shape.length());

@@ -7,6 +7,7 @@
 #include "auth/quota.h"
 #include "base/time.h"
 #include "broker/quotas/meters.h"
+#include "broker/quotas/shares.h"
 
 namespace weir::broker {
 
@@ -17,7 +18,10 @@ class Budget {
 
   /// The other functions refer to the last time and quota that were given.
   void advance(MonoTime now);
-  void set_quota(double per_second) { quota_ = per_second; }
+  void set_quota(double per_second, Share share = {}) {
+    quota_ = per_second;
+    share_ = share;
+  }
 
   /// A negative amount is a refund.
   void add(double amount);
@@ -29,6 +33,8 @@ class Budget {
   Duration try_charge(double amount);
   /// Returns what fits now, but at least the worth of one sample.
   double portion() const;
+  /// Compares what has been used here with the whole quota.
+  auth::Load load() const;
 
   /// Whether a client was delayed so recently that it probably still wants more than it gets.
   bool is_throttled() const { return now_ < throttled_until_; }
@@ -37,6 +43,7 @@ class Budget {
 
  private:
   bool uses_bucket() const { return kind_ == auth::QuotaKind::controller_mutation_rate; }
+  double rate() const { return quota_ * share_.rate; }
   double room() const;
   Duration throttle_for(double excess);
 
@@ -46,6 +53,7 @@ class Budget {
   MonoTime now_;
   MonoTime throttled_until_{};
   double quota_ = 0;
+  Share share_;
 };
 
 }  // namespace weir::broker

@@ -16,6 +16,15 @@ Budget& BudgetTable::use(const auth::QuotaEntity& group, MonoTime now) {
   return entry.budget;
 }
 
+void BudgetTable::collect_loads(MonoTime now, double used_min,
+                                std::map<auth::QuotaId, auth::Load>& loads) {
+  for (auto& [group, entry] : entries_) {
+    entry.budget.advance(now);
+    if (const auth::Load load = entry.budget.load(); load.wants_more || load.used >= used_min)
+      loads.emplace(auth::QuotaId{group, kind_}, load);
+  }
+}
+
 void BudgetTable::clear() {
   order_.clear();
   entries_.clear();

@@ -22,6 +22,8 @@ class BudgetTable {
 
   /// Finds or makes the budget of a group and advances it. It stays valid until the next call.
   Budget& use(const auth::QuotaEntity& group, MonoTime now);
+  /// Adds the loads from `used_min` on, and those whose clients want more.
+  void collect_loads(MonoTime now, double used_min, std::map<auth::QuotaId, auth::Load>& loads);
   void clear();
   std::size_t size() const { return entries_.size(); }
 

@@ -27,4 +27,17 @@ inline constexpr Duration kUnmeasuredWork = 25us;
 /// wait for that. They take descriptors from those that the process keeps for itself.
 inline constexpr std::size_t kHeldConnectionsMax = 16;
 
+/// Under `quota.scope=cluster` a broker measures its loads and reads the others' this often.
+/// Otherwise it only looks whether the scope has changed.
+inline constexpr Duration kShareInterval = 1s;
+inline constexpr Duration kScopeInterval = 5s;
+/// The least time between two writes of reports, which bounds their cost.
+inline constexpr Duration kReportPause = 2s;
+/// A write may take this long, and one that failed is repeated after as long.
+inline constexpr Duration kReportWaitMax = 5s;
+/// The reports of one broker take this much of the room for security records: about 1,000.
+inline constexpr std::size_t kReportBytesMax = std::size_t{128} << 10;
+/// The reports of a broker that is gone count for the length of a usual window.
+inline constexpr Duration kGoneLoadCounts = 11s;
+
 }  // namespace weir::broker

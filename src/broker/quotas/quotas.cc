@@ -55,7 +55,7 @@ std::optional<Quotas::Found> Quotas::find(const QuotaUse& use) {
   std::optional<auth::QuotaMatch> match = rules_.find(use.kind, use.client);
   if (!match) return std::nullopt;
   Budget& budget = kinds_[std::to_underlying(use.kind)].budgets.use(match->group, use.now);
-  budget.set_quota(match->value);
+  budget.set_quota(match->value, shares_.of(match->group, use.kind));
   return Found{std::move(match->group), budget};
 }
 
@@ -84,6 +84,18 @@ std::optional<double> Quotas::portion(const QuotaUse& use) {
   const std::lock_guard lock(mutex_);
   const std::optional<Found> found = find(use);
   return found ? std::optional(found->budget.portion()) : std::nullopt;
+}
+
+void Quotas::set_shares(Shares shares) {
+  const std::lock_guard lock(mutex_);
+  std::swap(shares_, shares);
+}
+
+std::map<auth::QuotaId, auth::Load> Quotas::loads(MonoTime now, double used_min) {
+  std::map<auth::QuotaId, auth::Load> found;
+  const std::lock_guard lock(mutex_);
+  for (OfKind& of_kind : kinds_) of_kind.budgets.collect_loads(now, used_min, found);
+  return found;
 }
 
 void Quotas::impose(QuotaKind kind, Duration delay, Duration& throttle) {

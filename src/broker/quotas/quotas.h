@@ -8,6 +8,7 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -49,6 +50,10 @@ class Quotas {
   /// the longest delay counts.
   void impose(auth::QuotaKind kind, Duration delay, Duration& throttle);
 
+  /// These serve LoadExchange. Until shares are set, this broker has each quota to itself.
+  void set_shares(Shares shares);
+  std::map<auth::QuotaId, auth::Load> loads(MonoTime now, double used_min);
+
  private:
   struct OfKind {
     BudgetTable budgets;
@@ -70,6 +75,7 @@ class Quotas {
 
   std::mutex mutex_;
   auth::QuotaRules rules_;
+  Shares shares_;
   std::vector<OfKind> kinds_;
   LineAllowance lines_{{.burst = 10, .refill = 10s}};
 };
