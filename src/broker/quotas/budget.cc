@@ -25,7 +25,7 @@ void Budget::advance(MonoTime now) {
 
 void Budget::add(double amount) {
   window_.add(amount);
-  if (uses_bucket()) bucket_.take(amount);
+  if (is_of_mutations() || kind_ == auth::QuotaKind::producer_byte_rate) bucket_.take(amount);
 }
 
 Duration Budget::charge(double amount) {
@@ -34,7 +34,7 @@ Duration Budget::charge(double amount) {
 }
 
 Duration Budget::try_charge(double amount) {
-  const bool must_fit = !uses_bucket() && window_.total() > 0;
+  const bool must_fit = !is_of_mutations() && window_.total() > 0;
   const Duration delay = throttle_for((must_fit ? amount : 0) - room());
   if (delay == 0ms) add(amount);
   return delay;
@@ -52,8 +52,9 @@ auth::Load Budget::load() const {
 
 double Budget::room() const {
   const double allowed = quota_ * share_.burst;
-  if (uses_bucket()) return allowed * in_seconds(window_.shape().length()) - bucket_.missing();
-  return allowed * in_seconds(window_.span()) - window_.total();
+  const double in_bucket = allowed * in_seconds(window_.shape().length()) - bucket_.missing();
+  if (is_of_mutations()) return in_bucket;
+  return std::min(in_bucket, allowed * in_seconds(window_.span()) - window_.total());
 }
 
 Duration Budget::throttle_for(double excess) {

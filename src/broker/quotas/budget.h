@@ -1,6 +1,9 @@
 // Budget: what one group of clients has used of one quota, and how long it must wait.
 //
-// The delay is the time in which the quota pays for the excess. A value without a clock.
+// The delay is the time in which the quota pays for the excess. Mutations are judged by the bucket,
+// and all else by the window. Produced bytes must also fit the bucket: a connection is read ahead,
+// so its excess can be large, and the window alone would forget up to half of it unpaid.
+// A value without a clock.
 // Tests: budget_test.cc.
 #pragma once
 
@@ -42,7 +45,7 @@ class Budget {
   bool is_idle() const { return window_.total() == 0 && bucket_.missing() == 0 && !is_throttled(); }
 
  private:
-  bool uses_bucket() const { return kind_ == auth::QuotaKind::controller_mutation_rate; }
+  bool is_of_mutations() const { return kind_ == auth::QuotaKind::controller_mutation_rate; }
   double rate() const { return quota_ * share_.rate; }
   double room() const;
   Duration throttle_for(double excess);

@@ -26,7 +26,7 @@ TEST(Budget, lets_ten_seconds_worth_pass_and_delays_by_the_excess) {
 }
 
 TEST(Budget, forgets_a_sample_after_the_window) {
-  Budget budget = budget_of(producer_byte_rate, 1000);
+  Budget budget = budget_of(consumer_byte_rate, 1000);
   budget.charge(20'000);
   budget.advance(kStart + 10s);
   EXPECT_EQ(budget.charge(1000), 11s);
@@ -42,7 +42,7 @@ TEST(Budget, ignores_a_time_that_lies_back) {
 
 TEST(Budget, holds_a_client_that_waits_as_told_to_its_quota) {
   for (const auto& [kind, amount] : {std::pair(producer_byte_rate, 30.0),
-                                     {producer_byte_rate, 5000.0},
+                                     {producer_byte_rate, 2100.0},
                                      {request_rate, 1.0},
                                      {controller_mutation_rate, 5000.0}}) {
     Budget budget = budget_of(kind, 100);
@@ -51,7 +51,7 @@ TEST(Budget, holds_a_client_that_waits_as_told_to_its_quota) {
       budget.advance(now);
       now += 1ms + budget.charge(amount);
     }
-    EXPECT_NEAR(total / 3600, 100, amount > 1000 ? 26 : 5) << to_string(kind) << " " << amount;
+    EXPECT_NEAR(total / 3600, 100, 5) << to_string(kind) << " " << amount;
   }
 }
 

@@ -85,6 +85,11 @@ TEST_F(TwoBrokers, split_a_quota_that_both_need_and_then_write_no_more) {
   EXPECT_EQ(writes(), before);
 }
 
+TEST_F(TwoBrokers, hold_a_client_to_its_quota_whose_requests_are_as_large_as_a_window) {
+  const Rates rates = offer({1100 * kQuota, 1100 * kQuota}, 1200s);
+  EXPECT_NEAR(rates[0] + rates[1], kQuota, 100);
+}
+
 TEST_F(TwoBrokers, give_the_whole_quota_to_the_one_that_has_the_load) {
   EXPECT_NEAR(offer({0, kGreedy}, 600s)[1], kQuota, 100);
   EXPECT_EQ(writes(), 1u);
