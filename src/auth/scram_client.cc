@@ -40,17 +40,22 @@ Result<std::string> ScramClient::prove(std::string_view server_first) {
     return distrust("asks for too few or too many iterations");
 
   const ScramMechanism mechanism = options_.mechanism;
-  const Result<std::string> salted =
-      pbkdf2(mechanism, {.password = as_bytes(options_.password.reveal()),
-                         .salt = *salt,
-                         .iterations = narrow<std::uint32_t>(iterations)});
-  if (!salted) return std::unexpected(salted.error());
-  const ScramKeys keys = keys_of(mechanism, *salted);
+  SaltedPassword own;
+  SaltedPassword& salted = options_.salted ? *options_.salted : own;
+  if (salted.salt != as_text(*salt) || salted.iterations != iterations) {
+    const auto rounds = narrow<std::uint32_t>(iterations);
+    Result<std::string> value = pbkdf2(
+        mechanism,
+        {.password = as_bytes(options_.password.reveal()), .salt = *salt, .iterations = rounds});
+    if (!value) return std::unexpected(value.error());
+    salted = {std::string(as_text(*salt)), rounds, Secret(std::move(*value))};
+  }
+  const ScramKeys keys = keys_of(mechanism, salted.value.reveal());
   const std::string without_proof = "c=biws,r=" + std::string(nonce);
   const std::string transcript =
       first_without_header() + "," + std::string(server_first) + "," + without_proof;
   server_signature_ = signature(mechanism, keys.server, transcript);
-  const std::string proof = masked(client_key_of(mechanism, *salted).reveal(),
+  const std::string proof = masked(client_key_of(mechanism, salted.value.reveal()).reveal(),
                                    as_bytes(signature(mechanism, keys.stored, transcript)));
   return without_proof + ",p=" + crypto::base64_encode(as_bytes(proof));
 }

@@ -5,6 +5,7 @@
 // not kept to the protocol, or does not know the password. Tests: scram_test.cc, scram_fuzz.cc.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +15,13 @@
 #include "base/secret.h"
 
 namespace weir::auth {
+
+/// Whoever signs in often with one password and mechanism keeps this, to run PBKDF2 only once.
+struct SaltedPassword {
+  std::string salt;
+  std::uint32_t iterations = 0;
+  Secret value;
+};
 
 class ScramClient {
  public:
@@ -25,6 +33,8 @@ class ScramClient {
     std::string nonce;
     /// The user is the id of a delegation token, and the password is its HMAC in base64.
     bool is_token = false;
+    /// If given, it outlives the exchange, which uses or replaces it.
+    SaltedPassword* salted = nullptr;
   };
   explicit ScramClient(Options options) : options_(std::move(options)) {}
 

@@ -2,6 +2,7 @@
 
 #include "base/version.h"
 #include "client/kafka_error.h"
+#include "client/retried_call.h"
 
 namespace weir::client {
 namespace {
@@ -45,14 +46,9 @@ bool asks_for_patience(const wire::DescribeConfigsResponse& answer) {
 template <class Request>
 rt::Task<Result<ResponseOf<Request>>> AdminClient::call(Request request, MonoTime deadline,
                                                         std::int16_t version_max) {
-  for (int attempt = 0;; ++attempt) {
-    Result<ResponseOf<Request>> answer = co_await cluster_.call(
-        std::nullopt, request,
-        {.deadline = std::min(deadline, cluster_.loop().now() + kRequestTimeout),
-         .version_max = version_max});
-    if (answer ? !asks_for_patience(*answer) : !is_retriable(answer.error())) co_return answer;
-    if (!co_await cluster_.pause(attempt, deadline)) co_return answer;
-  }
+  return retried_call(cluster_, std::move(request),
+                      {.deadline = deadline, .version_max = version_max},
+                      [](const ResponseOf<Request>& answer) { return !asks_for_patience(answer); });
 }
 
 rt::Task<Result<std::vector<ItemOutcome>>> AdminClient::create_topics(std::vector<NewTopic> topics,

@@ -7,17 +7,24 @@
 #include "base/result.h"
 #include "serial/reader.h"
 #include "serial/writer.h"
+#include "wire/alter_client_quotas.h"
+#include "wire/alter_user_scram_credentials.h"
 #include "wire/api_versions.h"
 #include "wire/consumer_group_describe.h"
+#include "wire/create_acls.h"
 #include "wire/create_partitions.h"
 #include "wire/create_topics.h"
+#include "wire/delete_acls.h"
 #include "wire/delete_groups.h"
 #include "wire/delete_records.h"
 #include "wire/delete_topics.h"
+#include "wire/describe_acls.h"
+#include "wire/describe_client_quotas.h"
 #include "wire/describe_cluster.h"
 #include "wire/describe_configs.h"
 #include "wire/describe_groups.h"
 #include "wire/describe_log_dirs.h"
+#include "wire/describe_user_scram_credentials.h"
 #include "wire/fetch.h"
 #include "wire/find_coordinator.h"
 #include "wire/headers.h"
@@ -28,10 +35,13 @@
 #include "wire/leave_group.h"
 #include "wire/list_groups.h"
 #include "wire/list_offsets.h"
+#include "wire/manage_rights.h"
 #include "wire/metadata.h"
 #include "wire/offset_commit.h"
 #include "wire/offset_fetch.h"
 #include "wire/produce.h"
+#include "wire/sasl_authenticate.h"
+#include "wire/sasl_handshake.h"
 #include "wire/sync_group.h"
 #include "wire/update_features.h"
 
@@ -45,17 +55,24 @@ struct CallTraits;
   struct CallTraits<wire::name##Request> { \
     using Response = wire::name##Response; \
   }
+WEIR_CLIENT_CALL(AlterClientQuotas);
+WEIR_CLIENT_CALL(AlterUserScramCredentials);
 WEIR_CLIENT_CALL(ApiVersions);
 WEIR_CLIENT_CALL(ConsumerGroupDescribe);
+WEIR_CLIENT_CALL(CreateAcls);
 WEIR_CLIENT_CALL(CreatePartitions);
 WEIR_CLIENT_CALL(CreateTopics);
+WEIR_CLIENT_CALL(DeleteAcls);
 WEIR_CLIENT_CALL(DeleteGroups);
 WEIR_CLIENT_CALL(DeleteRecords);
 WEIR_CLIENT_CALL(DeleteTopics);
+WEIR_CLIENT_CALL(DescribeAcls);
+WEIR_CLIENT_CALL(DescribeClientQuotas);
 WEIR_CLIENT_CALL(DescribeCluster);
 WEIR_CLIENT_CALL(DescribeConfigs);
 WEIR_CLIENT_CALL(DescribeGroups);
 WEIR_CLIENT_CALL(DescribeLogDirs);
+WEIR_CLIENT_CALL(DescribeUserScramCredentials);
 WEIR_CLIENT_CALL(Fetch);
 WEIR_CLIENT_CALL(FindCoordinator);
 WEIR_CLIENT_CALL(Heartbeat);
@@ -65,10 +82,13 @@ WEIR_CLIENT_CALL(JoinGroup);
 WEIR_CLIENT_CALL(LeaveGroup);
 WEIR_CLIENT_CALL(ListGroups);
 WEIR_CLIENT_CALL(ListOffsets);
+WEIR_CLIENT_CALL(ManageRights);
 WEIR_CLIENT_CALL(Metadata);
 WEIR_CLIENT_CALL(OffsetCommit);
 WEIR_CLIENT_CALL(OffsetFetch);
 WEIR_CLIENT_CALL(Produce);
+WEIR_CLIENT_CALL(SaslAuthenticate);
+WEIR_CLIENT_CALL(SaslHandshake);
 WEIR_CLIENT_CALL(SyncGroup);
 WEIR_CLIENT_CALL(UpdateFeatures);
 #undef WEIR_CLIENT_CALL

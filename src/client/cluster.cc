@@ -71,13 +71,15 @@ rt::Task<Result<std::unique_ptr<Connection>>> Cluster::open_any(MonoTime deadlin
     const Duration left = std::max(deadline - loop_.now(), Duration(0));
     const Duration share = left / narrow<std::int64_t>(count - i);
     MonoTime limit = loop_.now() + std::min<Duration>(share, kConnectTimeout);
-    auto connection = co_await Connection::open(loop_, network_, at, options_.client_id, limit);
+    auto connection =
+        co_await Connection::open(loop_, network_, at, caller(options_.client_id), limit);
     if (connection) {
       last_reached_ = at;
       connected_once_ = true;
       bootstrap_failures_.clear();
       co_return connection;
     }
+    if (is_sign_in_failure(connection.error())) co_return connection;
     note_bootstrap_failure(at, connection.error());
   }
   Error last = bootstrap_failure();
@@ -99,8 +101,8 @@ rt::Task<Result<void>> Cluster::open(Target target, Link& link, MonoTime deadlin
       if (broker.id != *target) continue;
       MonoTime limit = std::min(deadline, loop_.now() + kConnectTimeout);
       rt::Endpoint at = broker.at;
-      connection =
-          co_await Connection::open(loop_, network_, std::move(at), options_.client_id, limit);
+      connection = co_await Connection::open(loop_, network_, std::move(at),
+                                             caller(options_.client_id), limit);
       break;
     }
   }

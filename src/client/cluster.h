@@ -6,6 +6,7 @@
 // cluster is shut. A cluster of which no address has ever answered is given up after
 // kFirstConnectMax, and a host that does not exist at once: error configuration. The brokers that
 // Metadata has named count as bootstrap addresses too, so the client outlives the one it began at.
+// A refused sign-in is never tried again.
 //
 // Lives on one loop. `close` must have ended before it is destroyed.
 //
@@ -29,6 +30,7 @@ namespace weir::client {
 struct ClusterOptions {
   std::vector<rt::Endpoint> bootstrap;
   std::string client_id = "weir";
+  std::optional<Credentials> credentials = {};
 };
 
 struct PartitionMetadata {
@@ -62,6 +64,12 @@ class Cluster {
   Cluster(rt::Loop& loop, rt::Network& network, rt::Random& random, ClusterOptions options);
 
   rt::Loop& loop() { return loop_; }
+  const std::vector<rt::Endpoint>& bootstrap() const { return options_.bootstrap; }
+  /// Returns what it takes to open a connection like the cluster's own, under that client id.
+  Caller caller(std::string client_id) {
+    return {std::move(client_id), options_.credentials, random_, salted_,
+            cut_off_ && !served_once_};
+  }
 
   /// Makes one attempt at a request. Errors: as Connection::call; those of a broken connection mean
   /// that the request may have been executed.
@@ -72,6 +80,8 @@ class Cluster {
     // The connection outlives the call, for closing it waits for its calls.
     Result<ResponseOf<Request>> answer =
         co_await (*link)->connection->call(std::move(request), options);
+    served_once_ |= answer.has_value();
+    cut_off_ = !answer && !answer.error().is(ErrorCode::timed_out);
     if (!answer && breaks_connection(answer.error())) drop(target, answer.error());
     co_return answer;
   }
@@ -132,6 +142,7 @@ class Cluster {
   rt::Network& network_;
   rt::Random& random_;
   ClusterOptions options_;
+  auth::SaltedPassword salted_;
   std::map<Target, Link> links_;
   std::map<std::string, TopicMetadata> topics_;
   std::vector<BrokerMetadata> brokers_;
@@ -139,6 +150,9 @@ class Cluster {
   /// The last failure of each address; there is no entry if it has not failed since it last worked.
   std::map<rt::Endpoint, Error> bootstrap_failures_;
   bool connected_once_ = false;
+  /// A listener with SASL closes the connection at the first call of one who has not signed in.
+  bool served_once_ = false;
+  bool cut_off_ = false;
   std::optional<MonoTime> first_failure_;
   bool shut_ = false;
   rt::Event changed_;

@@ -11,6 +11,8 @@ constexpr std::int16_t kApiVersionsKey = 18;
 /// This version is enough to name ourselves, and known to every broker since 2.4.
 constexpr std::int16_t kApiVersionsVersion = 3;
 constexpr std::size_t kLengthBytes = 4;
+/// A TLS server that is sent plaintext answers with an alert, which begins with these bytes.
+constexpr std::int16_t kTlsAlert = 0x1503;
 
 }  // namespace
 
@@ -19,6 +21,7 @@ Connection::Connection(rt::Loop& loop, std::unique_ptr<rt::Stream> stream, std::
       stream_(std::move(stream)),
       client_id_(std::move(client_id)),
       changed_(loop),
+      ended_(loop),
       scope_(loop) {
   versions_[kApiVersionsKey] = {0, kApiVersionsVersion};
 }
@@ -29,19 +32,32 @@ void Connection::start() {
 }
 
 rt::Task<Result<std::unique_ptr<Connection>>> Connection::open(rt::Loop& loop, rt::Network& network,
-                                                               rt::Endpoint to,
-                                                               std::string client_id,
+                                                               rt::Endpoint to, Caller caller,
                                                                MonoTime deadline) {
   std::string name = to.text();
   Result<std::unique_ptr<rt::Stream>> stream =
       co_await network.connect(loop, std::move(to), deadline);
+  if (!stream && stream.error().message.starts_with(name))
+    co_return std::unexpected(stream.error());
   if (!stream) co_return with_context(stream.error(), name);
-  auto connection = std::make_unique<Connection>(loop, std::move(*stream), std::move(client_id));
+  auto connection = std::make_unique<Connection>(loop, std::move(*stream), caller.client_id);
   connection->start();
-  Result<void> negotiated = co_await connection->negotiate(deadline);
-  if (negotiated) co_return connection;
+  Result<void> introduced = co_await connection->introduce(std::move(caller), deadline);
+  if (introduced) co_return connection;
   co_await connection->close();
-  co_return with_context(negotiated.error(), name);
+  co_return with_context(introduced.error(), name);
+}
+
+rt::Task<Result<void>> Connection::introduce(Caller caller, MonoTime deadline) {
+  WEIR_CO_TRY(co_await negotiate(deadline));
+  if (caller.credentials) {
+    const Result<std::optional<MonoTime>> due = co_await sign_in(caller, deadline);
+    if (!due) co_return std::unexpected(due.error());
+    if (due->has_value()) scope_.spawn(renew_session(std::move(caller), **due));
+  } else if (caller.suspects_sign_in) {
+    WEIR_CO_TRY(co_await check_needs_no_sign_in(deadline));
+  }
+  co_return Result<void>();
 }
 
 rt::Task<Result<void>> Connection::negotiate(MonoTime deadline) {
@@ -99,12 +115,17 @@ rt::Task<Result<SharedBytes>> Connection::exchange(std::int32_t correlation_id, 
   ++calls_;
   Result<SharedBytes> result = SharedBytes();
   bool room = true;
-  while (room && !failure_ && waiting_.size() + outgoing_.size() >= kInFlightRequestsMax)
+  while (room && !failure_ && !options.signs_in &&
+         waiting_.size() + outgoing_.size() >= kInFlightRequestsMax)
     room = co_await changed_.wait_until(options.deadline);
   if (failure_) {
     result = std::unexpected(*failure_);
   } else if (!room) {
     result = fail(ErrorCode::timed_out, "too many requests are waiting for this broker");
+  } else if (options.signs_in) {
+    sign_in_step_ = std::move(frame);
+    changed_.notify_all();
+    result = co_await await_answer(correlation_id, options.deadline);
   } else {
     outgoing_.push_back(std::move(frame));
     std::uint64_t number = ++queued_;
@@ -156,6 +177,8 @@ rt::Task<bool> Connection::read_fully(MutableBytes into) {
 rt::Task<Result<SharedBytes>> Connection::read_frame() {
   std::array<std::byte, kLengthBytes> word;
   if (!co_await read_fully(word)) co_return std::unexpected(*failure_);
+  if (load_be<std::int16_t>(word, 0) == kTlsAlert)
+    co_return fail(ErrorCode::configuration, "the listener expects TLS");
   auto length = load_be<std::int32_t>(word, 0);
   if (length < static_cast<std::int32_t>(sizeof(std::int32_t)) ||
       static_cast<std::uint32_t>(length) > kResponseBytesMax)
@@ -185,17 +208,20 @@ rt::Task<void> Connection::read_answers() {
 
 rt::Task<void> Connection::write_requests() {
   while (!failure_) {
-    if (outgoing_.empty()) {
+    const bool signs_in = sign_in_step_.has_value();
+    if (!signs_in && (outgoing_.empty() || renewing_)) {
       co_await changed_.wait();
       continue;
     }
-    BytesChain frame = std::move(outgoing_.front());
+    BytesChain frame = std::move(sign_in_step_ ? *sign_in_step_ : outgoing_.front());
+    sign_in_step_.reset();
     std::vector<Bytes> parts = frame.views();
     Result<void> written = co_await stream_->write(parts);
     if (!written) {
       shut(written.error());
       break;
     }
+    if (signs_in) continue;
     outgoing_.pop_front();
     ++written_;
     changed_.notify_all();
@@ -207,10 +233,12 @@ void Connection::shut(Error reason) {
   failure_ = std::move(reason);
   stream_->close();
   for (auto& [id, waiting] : waiting_) {
-    waiting->answer = std::unexpected(*failure_);
+    // A broker that refuses a sign-in closes right after its answer, which must not be lost.
+    if (!waiting->answer) waiting->answer = std::unexpected(*failure_);
     waiting->done.notify_all();
   }
   changed_.notify_all();
+  ended_.notify_all();
 }
 
 rt::Task<void> Connection::close() {

@@ -5,10 +5,13 @@
 // answer does no harm. When the connection breaks, all calls on it fail with the same error;
 // whether their requests were executed is then unknown to the caller.
 //
+// With credentials it signs in when it opens, and again before each session ends. Requests are held
+// back during such a renewal, and keep their order.
+//
 // Lives on one loop. Owned by Cluster, or by a test; `close` must have ended before it is
 // destroyed.
 //
-// Tests: client_test.cc.
+// Tests: client_test.cc, sign_in_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +23,9 @@
 
 #include "client/calls.h"
 #include "client/limits.h"
+#include "client/sasl_client.h"
 #include "rt/event.h"
+#include "rt/random.h"
 #include "rt/scope.h"
 #include "rt/stream.h"
 
@@ -32,16 +37,29 @@ struct CallOptions {
   std::int16_t version_max = INT16_MAX;
   /// Produce with acks=0 gets no answer; the call ends with a default one when it is written.
   bool expects_answer = true;
+  /// The steps of a sign-in pass the requests that are held back for it.
+  bool signs_in = false;
+};
+
+/// Who opens a connection.
+struct Caller {
+  std::string client_id;
+  std::optional<Credentials> credentials;
+  /// These two outlive the connection.
+  rt::Random& random;
+  auth::SaltedPassword& salted;
+  /// Without credentials, the broker is asked whether it needs some, which costs a round trip.
+  bool suspects_sign_in = false;
 };
 
 class Connection {
  public:
   Connection(rt::Loop& loop, std::unique_ptr<rt::Stream> stream, std::string client_id);
 
-  /// Connects and negotiates. Errors: unavailable, timed_out, closed, unsupported (not a Kafka
-  /// broker, or a very old one).
+  /// Connects, negotiates and signs in. Errors: unavailable, timed_out, closed, unsupported (not a
+  /// Kafka broker, or a very old one), configuration (see `is_sign_in_failure`).
   static rt::Task<Result<std::unique_ptr<Connection>>> open(rt::Loop& loop, rt::Network& network,
-                                                            rt::Endpoint to, std::string client_id,
+                                                            rt::Endpoint to, Caller caller,
                                                             MonoTime deadline);
 
   /// Errors: closed, unavailable, timed_out, corrupt, unsupported (the broker lacks the API).
@@ -79,6 +97,11 @@ class Connection {
 
   void start();
   rt::Task<Result<void>> negotiate(MonoTime deadline);
+  rt::Task<Result<void>> introduce(Caller caller, MonoTime deadline);
+  /// Returns when the session is to be renewed, if it has an end.
+  rt::Task<Result<std::optional<MonoTime>>> sign_in(const Caller& caller, MonoTime deadline);
+  rt::Task<void> renew_session(Caller caller, MonoTime due);
+  rt::Task<Result<void>> check_needs_no_sign_in(MonoTime deadline);
   Result<std::int16_t> choose_version(std::int16_t key, std::int16_t least,
                                       std::int16_t most) const;
   wire::RequestHeader next_header(std::int16_t key, std::int16_t version);
@@ -98,12 +121,16 @@ class Connection {
   std::map<std::int16_t, VersionRange> versions_;
   std::map<std::int32_t, Waiting*> waiting_;
   std::deque<BytesChain> outgoing_;
+  /// The next step of a sign-in is written before all of `outgoing_`.
+  std::optional<BytesChain> sign_in_step_;
+  bool renewing_ = false;
   /// Frames handed to the socket so far; tells a call without answer that it is written.
   std::uint64_t written_ = 0;
   std::uint64_t queued_ = 0;
   std::size_t calls_ = 0;
   std::optional<Error> failure_;
   rt::Event changed_;
+  rt::Event ended_;
   rt::Scope scope_;
 };
 

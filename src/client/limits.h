@@ -20,6 +20,15 @@ inline constexpr Duration kFirstConnectMax = 2s;
 /// How long an answer may take when the caller names no deadline of its own.
 inline constexpr Duration kRequestTimeout = 30s;
 
+/// A session is renewed after this share of its lifetime, as by Kafka's Java client.
+inline constexpr int kRenewalPercent = 85;
+/// Brokers refuse more than one renewal a second.
+inline constexpr Duration kRenewalPauseMin = 1100ms;
+/// A renewal is answered after the requests before it, and JoinGroup may take minutes.
+inline constexpr Duration kRenewalTimeout = 600s;
+/// A longer session is renewed as if it had this length.
+inline constexpr Duration kSessionMax = 24 * 3600s;
+
 inline constexpr std::size_t kConnectionsMax = 256;
 /// The pause before a retry doubles from the first to the last of these.
 inline constexpr Duration kRetryPauseMin = 50ms;
@@ -40,5 +49,6 @@ inline constexpr std::uint32_t kFetchPartitionBytesMax = 4u << 20;
 inline constexpr Duration kFetchWaitDefault = 500ms;
 /// Questions about more partitions go into several requests.
 inline constexpr std::size_t kPartitionsPerRequestMax = 10'000;
+inline constexpr std::ptrdiff_t kAclsPerRequestMax = 1'000;
 
 }  // namespace weir::client

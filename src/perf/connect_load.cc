@@ -7,7 +7,7 @@ namespace weir::perf {
 
 rt::Task<Result<std::unique_ptr<client::Connection>>> ConnectLoad::open() {
   const rt::Endpoint& to = options_.bootstrap[opened_++ % options_.bootstrap.size()];
-  co_return co_await client::Connection::open(loop_, network_, to, "weir-perf",
+  co_return co_await client::Connection::open(loop_, network_, to, cluster_.caller("weir-perf"),
                                               loop_.now() + options_.timeout);
 }
 

@@ -1,8 +1,8 @@
 // ConnectLoad: connections that do nothing, and connections that come and go.
 //
 // Held ones are opened, then kept for a while. At a rate, connection n is due at its time; it
-// shakes hands (ApiVersions) and closes. Its latency is from when it was due until the handshake
-// was answered. The first failure ends the run.
+// shakes hands (TLS, ApiVersions, sign-in) and closes. Its latency is from when it was due until
+// the handshake was answered. The first failure ends the run.
 //
 // Tests: load_test.cc.
 #pragma once
@@ -27,7 +27,7 @@ struct ConnectOptions {
 
 class ConnectLoad {
  public:
-  /// The cluster is asked for nothing but whether it was shut.
+  /// The cluster is asked for nothing but its credentials, and whether it was shut.
   struct World {
     client::Cluster& cluster;
     rt::Network& network;

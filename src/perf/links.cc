@@ -43,8 +43,8 @@ rt::Task<Result<void>> Links::open_leader(NodeId leader, std::vector<PartitionIn
   const rt::Endpoint at = found->at;
   const std::size_t first = shares_.size();
   for (std::size_t i = 0; i < std::min(connections, partitions.size()); ++i) {
-    Result<std::unique_ptr<client::Connection>> connection =
-        co_await client::Connection::open(cluster_.loop(), network_, at, "weir-perf", deadline);
+    Result<std::unique_ptr<client::Connection>> connection = co_await client::Connection::open(
+        cluster_.loop(), network_, at, cluster_.caller("weir-perf"), deadline);
     if (!connection) co_return std::unexpected(connection.error());
     shares_.push_back({.connection = std::move(*connection), .partitions = {}});
   }
