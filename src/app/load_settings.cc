@@ -91,7 +91,9 @@ Result<void> turn_paths_into_urls(cli::Settings& settings, const std::string& di
 }
 
 Result<void> add_default_store(cli::Settings& settings, const cli::Environment& environment) {
-  if (!settings.command().find("store") || settings.has("store")) return {};
+  // `weir user create` goes to a store only if its command line names one.
+  const cli::OptionSpec* option = settings.command().find("store");
+  if (!option || !option->from_environment || settings.has("store")) return {};
   std::string url = default_store_url(environment);
   if (url.empty())
     return fail(ErrorCode::invalid_argument,

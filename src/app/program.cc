@@ -186,6 +186,8 @@ Invocation Program::parse_command(const cli::CommandSpec& spec, std::span<const 
   invocation.names = std::move(arguments->positionals);
   for (const cli::Command& command : commands_)
     if (&command.spec == &spec) invocation.command = &command;
+  if (spec.path == "user create" && invocation.settings->has("store"))
+    invocation.kind = Invocation::Kind::user;
   for (const cli::BucketCommand& command : bucket_commands_) {
     if (&command.spec != &spec) continue;
     invocation.kind = Invocation::Kind::bucket;

@@ -22,6 +22,7 @@ struct Invocation {
     bucket,   // run `bucket_command` with `settings` and `names`
     perf,     // run `perf_command` with `settings` and `names`
     cost,     // run `weir cost` with `settings`
+    user,     // run `weir user create --store` with `settings` and `names`
   };
   Kind kind = Kind::print;
   cli::ExitStatus status = cli::ExitStatus::success;

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <termios.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -56,6 +57,20 @@ cli::ExitStatus Terminal::finish(cli::ExitStatus status) {
 bool Terminal::is_interactive() const { return ::isatty(STDIN_FILENO) == 1; }
 
 bool Terminal::is_watched() const { return ::isatty(STDERR_FILENO) == 1; }
+
+void Terminal::hide_typing() {
+  termios modes{};
+  if (::tcgetattr(STDIN_FILENO, &modes) != 0 || (modes.c_lflag & ECHO) == 0) return;
+  modes.c_lflag &= ~tcflag_t{ECHO};
+  hides_typing_ = ::tcsetattr(STDIN_FILENO, TCSANOW, &modes) == 0;
+}
+
+void Terminal::show_typing() {
+  termios modes{};
+  if (!std::exchange(hides_typing_, false) || ::tcgetattr(STDIN_FILENO, &modes) != 0) return;
+  modes.c_lflag |= ECHO;
+  (void)::tcsetattr(STDIN_FILENO, TCSANOW, &modes);
+}
 
 void Terminal::err(std::string_view text) {
   // What was printed before stands before.

@@ -27,6 +27,8 @@ class Terminal final : public cli::Console {
   bool is_interrupted() const override { return interrupted_.load(); }
   bool is_interactive() const override;
   bool is_watched() const override;
+  void hide_typing() override;
+  void show_typing() override;
   void err(std::string_view text) override;
   rt::Task<Result<std::size_t>> read_some(MutableBytes into) override;
 
@@ -43,6 +45,7 @@ class Terminal final : public cli::Console {
   rt::Workers& workers_;
   std::string pending_;
   bool closed_ = false;
+  bool hides_typing_ = false;
   std::atomic<bool> interrupted_{false};
 };
 

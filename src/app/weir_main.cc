@@ -1,4 +1,4 @@
-// weir: the program. It reads what it is told, and does one of five things.
+// weir: the program. It reads what it is told, and does one of a few things.
 #include <unistd.h>
 
 #include <array>
@@ -16,6 +16,7 @@
 #include "app/run_bucket_command.h"
 #include "app/run_command.h"
 #include "app/run_cost_command.h"
+#include "app/run_user_in_store.h"
 #include "app/standard_descriptors.h"
 #include "app/stderr_logger.h"
 #include "base/version.h"
@@ -82,6 +83,13 @@ int look_into_bucket(const Invocation& invocation, const ProcessInputs& inputs) 
                                              {invocation.names, *environment}));
 }
 
+int put_user_into_store(const Invocation& invocation, const ProcessInputs& inputs) {
+  Result<cli::Environment> environment = whole_environment(inputs);
+  if (!environment) return fail_start("weir", environment.error());
+  return static_cast<int>(
+      run_user_in_store(*invocation.settings, invocation.names.front(), *environment));
+}
+
 }  // namespace
 }  // namespace weir::app
 
@@ -115,6 +123,7 @@ int main(int argc, char** argv) {
       return static_cast<int>(weir::app::run_perf_command(*invocation.perf_command,
                                                           *invocation.settings, invocation.names));
     case Invocation::Kind::bucket: return weir::app::look_into_bucket(invocation, inputs);
+    case Invocation::Kind::user: return weir::app::put_user_into_store(invocation, inputs);
     case Invocation::Kind::cost:
       return static_cast<int>(weir::app::run_cost_command(*invocation.settings));
   }

@@ -1,12 +1,13 @@
 // All commands that talk to a cluster.
+#include "cli/security/commands.h"
 #include "cli/command_tables.h"
 
 namespace weir::cli {
 
 std::vector<Command> cluster_commands() {
   std::vector<Command> all;
-  for (auto* table :
-       {topic_table, stream_table, group_table, config_table, broker_table, feature_table})
+  for (auto* table : {topic_table, stream_table, group_table, config_table, broker_table,
+                      feature_table, user_table, acl_table, quota_table})
     for (const Command& each : table()) all.push_back(each);
   return all;
 }

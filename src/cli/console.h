@@ -4,6 +4,8 @@
 // error worth a message: `out` answers `closed` and the command ends quietly.
 #pragma once
 
+#include <functional>
+#include <string>
 #include <string_view>
 
 #include "base/bytes.h"
@@ -27,12 +29,18 @@ class Console {
   virtual bool is_interactive() const { return false; }
   /// Whether a person watches standard error.
   virtual bool is_watched() const { return false; }
+  /// Between these two, a terminal does not show what is typed.
+  virtual void hide_typing() {}
+  virtual void show_typing() {}
   /// Writes to standard error, unbuffered.
   virtual void err(std::string_view text) = 0;
   /// Reads 1 … into.size() bytes of standard input; 0 = its end. Errors: cancelled (Ctrl-C),
   /// invalid_argument. Waits without a deadline: it is a person's or a pipe's turn.
   virtual rt::Task<Result<std::size_t>> read_some(MutableBytes into) = 0;
 };
+
+/// Reads a small file that an option names, such as a password or a certificate.
+using ReadFile = std::function<Result<std::string>(const std::string& path)>;
 
 /// Status of the process, part of the contract.
 enum class ExitStatus : int {

@@ -16,5 +16,7 @@ inline constexpr std::size_t kOutputBufferBytes = 64u << 10;
 inline constexpr Duration kSilenceMax = 5s;
 /// The longest wait for optional details, such as the sizes of topics.
 inline constexpr Duration kExtrasWaitMax = 5s;
+/// One command creates at most this many ACLs.
+inline constexpr std::size_t kAclsPerCommandMax = 100'000;
 
 }  // namespace weir::cli

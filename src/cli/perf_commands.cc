@@ -114,10 +114,8 @@ rt::Task<ExitStatus> perf_connect(Session& session, rt::Network& network) {
   if (!hold)
     co_return session.refuse(
         {ErrorCode::invalid_argument, "--hold forever would never print anything"});
-  Result<client::ClusterOptions> cluster = cluster_of(settings);
-  if (!cluster) co_return session.refuse(cluster.error());
   const perf::ConnectOptions options{
-      .bootstrap = std::move(cluster->bootstrap),
+      .bootstrap = session.cluster.bootstrap(),
       .connections = narrow<std::size_t>(settings.integer("connections")),
       .hold = *hold,
       .per_second = static_cast<double>(settings.integer("rate")),

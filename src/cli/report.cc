@@ -4,6 +4,7 @@
 #include <set>
 
 #include "cli/json_line.h"
+#include "cli/printable.h"
 
 namespace weir::cli {
 
@@ -25,7 +26,7 @@ ExitStatus report(Session& session, const std::vector<client::ItemOutcome>& outc
       if (item.error) object["error"] = json_text(item.error->message);
       (void)print_json(session, object);
     } else if (!item.error) {
-      (void)session.console.out(std::string(words.done) + " " + item.name + "\n");
+      (void)session.console.out(std::string(words.done) + " " + printable(item.name) + "\n");
     }
   }
   return status;

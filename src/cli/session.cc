@@ -1,7 +1,8 @@
 #include "cli/session.h"
 
 #include "base/units.h"
-#include "client/bootstrap.h"
+#include "cli/printable.h"
+#include "cli/security/remedies.h"
 
 namespace weir::cli {
 namespace {
@@ -27,6 +28,55 @@ constexpr OptionSpec kClusterOptions[] = {
      .help = "How long to try; less where no broker listens.",
      .fallback = "30s",
      .from_environment = true},
+    {.name = "tls",
+     .kind = OptionKind::flag,
+     .help = "Connect with TLS. --tls-ca and --tls-cert imply it.",
+     .from_environment = true},
+    {.name = "tls-ca",
+     .kind = OptionKind::file,
+     .value_name = "FILE",
+     .help = "Authorities that sign the certificates of the brokers.",
+     .fallback_note = "those of this machine",
+     .from_environment = true},
+    {.name = "tls-cert",
+     .kind = OptionKind::file,
+     .value_name = "FILE",
+     .help = "Certificate to show to the brokers.",
+     .from_environment = true},
+    {.name = "tls-key",
+     .kind = OptionKind::file,
+     .value_name = "FILE",
+     .help = "Private key of that certificate.",
+     .fallback_note = "the key in --tls-cert",
+     .from_environment = true},
+    {.name = "user",
+     .value_name = "NAME",
+     .help = "Sign in as this user.",
+     .least = 1,
+     .from_environment = true},
+    {.name = "password-file",
+     .kind = OptionKind::file,
+     .value_name = "FILE",
+     .help = "File with the password of --user.",
+     .fallback_note = "WEIR_PASSWORD, or ask",
+     .from_environment = true},
+    {.name = "password",
+     .value_name = "PASSWORD",
+     .help = "Taken only from the variable, because others can read a command line.",
+     .from_environment = true,
+     .secret = true},
+    {.name = "sasl-mechanism",
+     .kind = OptionKind::choice,
+     .value_name = "NAME",
+     .help = "SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN.",
+     .fallback_note = "SCRAM-SHA-256",
+     .choices = "SCRAM-SHA-256|SCRAM-SHA-512|PLAIN",
+     .from_environment = true},
+    {.name = "command-config",
+     .kind = OptionKind::file,
+     .value_name = "FILE",
+     .help = "Kafka's client.properties, for addresses, TLS and sign-in. Options count before it.",
+     .from_environment = true},
 };
 
 /// A value that is not a whole number of milliseconds or bytes is left for the broker to check.
@@ -51,7 +101,14 @@ MonoTime Session::deadline() const {
 }
 
 void Session::note(const std::string& sentence) const {
-  console.err("weir " + std::string(settings.command().path) + ": " + sentence + "\n");
+  // A sentence may quote the broker. Its later lines are kept, as some of ours have several.
+  std::string text = "weir " + std::string(settings.command().path) + ": ";
+  for (std::string_view rest = sentence; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    text.append(printable(line)).append("\n");
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+  }
+  console.err(text);
 }
 
 ExitStatus Session::fail(const Error& error, const Advice& advice) const {
@@ -70,14 +127,8 @@ ExitStatus Session::refuse(const Error& error) const {
   return ExitStatus::usage;
 }
 
-Result<client::ClusterOptions> cluster_of(const Settings& settings) {
-  const Setting& setting = settings.one("bootstrap");
-  auto endpoints = client::parse_bootstrap(setting.text);
-  if (!endpoints) return with_context(endpoints.error(), setting.source);
-  return client::ClusterOptions{.bootstrap = std::move(*endpoints), .client_id = "weir-cli"};
-}
-
 std::string_view next_step(const Error& error, bool answered, const Advice& advice) {
+  if (const std::optional<std::string_view> remedy = security_remedy(error)) return *remedy;
   if (!answered) {
     // Nobody was there, or somebody who is no broker: the address is what can be wrong.
     if (error.is(ErrorCode::configuration) || error.is(ErrorCode::unavailable) ||

@@ -30,6 +30,7 @@ struct Session {
   Console& console;
   client::Cluster& cluster;
   rt::Random& random;
+  ReadFile read_file = {};
 
   bool json() const { return settings.text("output") == "json"; }
   /// When the command's requests are overdue (--timeout).
@@ -53,11 +54,9 @@ struct Command {
 /// Returns all commands that talk to a cluster, in the order of --help.
 std::vector<Command> cluster_commands();
 
-/// Returns the options that these commands share: --bootstrap, --output and --timeout.
+/// Returns the options that these commands share: --bootstrap, --output, --timeout, and those for
+/// TLS and sign-in.
 std::span<const OptionSpec> cluster_options();
-
-/// The cluster that the settings name. Errors: invalid_argument.
-Result<client::ClusterOptions> cluster_of(const Settings& settings);
 
 /// Tells the user what to do next; may be empty. `answered` says whether any broker has ever
 /// answered.

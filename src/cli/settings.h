@@ -56,6 +56,10 @@ class Settings {
   /// must be in the table.
   const std::vector<Setting>& all(std::string_view option) const;
   bool has(std::string_view option) const { return !all(option).empty(); }
+  /// Whether the option stands on the command line.
+  bool is_given(std::string_view option) const {
+    return has(option) && one(option).source.starts_with("--");
+  }
   /// The accessors below are for options that have a value.
   const Setting& one(std::string_view option) const;
   const std::string& text(std::string_view option) const { return one(option).text; }

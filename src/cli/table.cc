@@ -2,7 +2,14 @@
 
 #include <algorithm>
 
+#include "cli/printable.h"
+
 namespace weir::cli {
+
+void Table::add(std::vector<std::string> row) {
+  std::ranges::transform(row, row.begin(), printable);
+  rows_.push_back(std::move(row));
+}
 
 std::string Table::text() const {
   std::vector<std::size_t> widths;

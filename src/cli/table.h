@@ -13,7 +13,8 @@ namespace weir::cli {
 class Table {
  public:
   explicit Table(std::vector<std::string> head) { rows_.push_back(std::move(head)); }
-  void add(std::vector<std::string> row) { rows_.push_back(std::move(row)); }
+  /// Control characters in the cells are spelt out.
+  void add(std::vector<std::string> row);
   /// Renders one line per row; the last column is not padded.
   std::string text() const;
 

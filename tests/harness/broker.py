@@ -76,9 +76,8 @@ class Broker:
             self.kill()
             raise AssertionError(f"{error}; its log ends:\n{self.log_tail()}") from None
         words = dict(word.split("=", 1) for word in ready.split() if "=" in word)
-        listen, admin = words["listen"], words["admin"]
-        assert listen == f"plaintext://{self.address}", ready
-        self.admin = admin
+        assert f"listen=plaintext://{self.address}" in ready.split(), ready
+        self.admin = words["admin"]
         self._expected = False
         return self
 
