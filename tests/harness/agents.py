@@ -85,10 +85,10 @@ class Agent:
         self._process.stdout.close()
 
 
-def java(work, heap="512m", version=installs.KAFKA_VERSION):
+def java(work, heap="512m", version=installs.KAFKA_VERSION, options=()):
     log = work / "java.log"
     command = installs.java_command(
-        "Agent", f"-Xmx{heap}", "-XX:TieredStopAtLevel=1", f"-Dorg.slf4j.simpleLogger.logFile={log}",
+        "Agent", *options, f"-Xmx{heap}", "-XX:TieredStopAtLevel=1", f"-Dorg.slf4j.simpleLogger.logFile={log}",
         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-Dorg.slf4j.simpleLogger.showDateTime=true", version=version)
     return Agent("java", command, log, CODECS)
 
@@ -103,7 +103,7 @@ def aiokafka(work, version):
     return Agent("aiokafka", command, work / "aiokafka.log", CODECS)
 
 
-def go(work, client, modules):
+def go(work, client, modules=installs.GO_MODULES):
     return Agent(client, [installs.go_agent(modules), client], work / "go.log", CODECS)
 
 

@@ -42,6 +42,8 @@ POM = f"""<project xmlns="http://maven.apache.org/POM/4.0.0">
 # kafkajs brings gzip; for the other codecs it is given these, all without native code.
 NODE_PACKAGES = ["kafkajs@2.2.4", "snappyjs@0.7.0", "lz4js@0.2.0", "zstd-codec@0.1.5"]
 PYTHON_PACKAGES = ["confluent-kafka==2.16.1"]
+FRANZ_GO = "github.com/twmb/franz-go@v1.22.3"
+GO_MODULES = ("github.com/IBM/sarama@v1.62.0", "github.com/segmentio/kafka-go@v0.4.51", FRANZ_GO)
 WEB_UI_PACKAGES = ["kafka-viewer==0.4.0", "kafka-python==3.0.12", "streamlit==1.67.0"]
 # Holds the whole source of librdkafka 2.15.1, its test suite included; no release of librdkafka itself is in a registry.
 LIBRDKAFKA_PACKAGE = "@confluentinc/kafka-javascript@1.10.1"
@@ -233,15 +235,22 @@ def go_program(name, module):
     return str(directory / name)
 
 
-def go_agent(modules):
-    """The program of agents/go, built with these releases of its clients (path@version)."""
+def go_build(name, sources, modules):
+    """The program of these sources ({file name: text}), built with these releases of its modules (path@version)."""
     need_go()
-    source = HERE / "agents/go/main.go"
-    directory = CLIENTS / "-".join(["go", *(module.split("@")[1] for module in modules)])
-    _install(directory, source.read_text(),
-             [["cp", str(source), "."], ["rm", "-f", "go.mod"], ["go", "mod", "init", "agent"], ["go", "get", *modules],
+    directory = CLIENTS / "-".join([name, *(module.split("@")[1] for module in modules)])
+    with _locked(directory):
+        for file, text in sources.items():
+            (directory / file).write_text(text)
+    _install(directory, "".join(sources.values()),
+             [["rm", "-f", "go.mod"], ["go", "mod", "init", "agent"], ["go", "get", *modules],
               ["nice", "go", "build", "-mod=mod", "-buildvcs=false", "-ldflags=-s -w"]], {**os.environ, "GOFLAGS": ""})
     return str(directory / "agent")
+
+
+def go_agent(modules=GO_MODULES):
+    """The program of agents/go, built with these releases of its clients."""
+    return go_build("go", {file.name: file.read_text() for file in sorted(HERE.glob("agents/go/*.go"))}, modules)
 
 
 def kcat():

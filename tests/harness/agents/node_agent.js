@@ -47,8 +47,16 @@ const toText = data => (data === null || data === undefined ? null : Buffer.from
 const fromText = text => (text === null ? null : Buffer.from(text, 'base64'))
 const logCreator = () => entry => process.stderr.write(JSON.stringify(entry.log) + '\n')
 
-const client = command =>
-  new Kafka({ brokers: command.bootstrap.split(','), clientId: 'kafkajs', logLevel: logLevel.WARN, logCreator })
+// The secret is a password, or the token for OAUTHBEARER.
+const secured = ({ security }) => security && {
+  ssl: { ca: security.authority }, connectionTimeout: 10000, retry: { retries: 0 },
+  sasl: { mechanism: security.mechanism.toLowerCase(), username: security.user, password: security.secret,
+          oauthBearerProvider: async () => ({ value: security.secret }) },
+}
+
+const client = command => new Kafka({
+  brokers: command.bootstrap.split(','), clientId: 'kafkajs', logLevel: logLevel.WARN, logCreator, ...secured(command),
+})
 
 async function produce(command) {
   const producer = client(command).producer({
@@ -88,7 +96,7 @@ async function consume(command) {
     logger: createLogger({ level: logLevel.WARN, logCreator }), brokers: command.bootstrap.split(','),
     socketFactory: require('kafkajs/src/network/socketFactory')(), clientId: 'kafkajs', connectionTimeout: 5000,
     enforceRequestTimeout: true, metadataMaxAge: 300000, allowAutoTopicCreation: false, isolationLevel: 1,
-    maxInFlightRequests: null, instrumentationEmitter: null, retry: {},
+    maxInFlightRequests: null, instrumentationEmitter: null, retry: {}, ...secured(command),
   })
   await cluster.connect()
   try {

@@ -121,7 +121,19 @@ def topics(command):
             "brokers": sorted(found.brokers), "cluster": found.cluster_id}
 
 
-OPERATIONS = {f.__name__: f for f in (produce, consume, resume, watermarks, create_topic, topics)}
+def first_error(command):
+    """Raises what the client first reports while it connects. A producer would only try again until it times out."""
+    errors = []
+    producer = Producer({"bootstrap.servers": command["bootstrap"], "error_cb": errors.append, **command["config"]})
+    deadline = time.monotonic() + DELIVERY_SECONDS_MAX
+    while not errors and time.monotonic() < deadline:
+        producer.poll(0.05)
+    if errors:
+        raise KafkaException(errors[0])
+    return {}
+
+
+OPERATIONS = {f.__name__: f for f in (first_error, produce, consume, resume, watermarks, create_topic, topics)}
 
 
 def main():

@@ -1,5 +1,5 @@
-// Go's Kafka clients as producers for the tests: one JSON command a line in, one JSON answer a line out (see
-// harness/agents.py). The argument names the client. All records of a command go to partition 0, and no offsets are told.
+// Go's Kafka clients for the tests: one JSON command a line in, one JSON answer a line out (see harness/agents.py).
+// The argument names the client. All records of a command go to partition 0, and no offsets are told.
 package main
 
 import (
@@ -19,13 +19,13 @@ type record struct {
 }
 
 type command struct {
-	Bootstrap, Topic, Codec string
-	Records                 []record
+	Op, Bootstrap, Topic, Codec string
+	Records                     []record
+	Security                    *security
 }
 
 func withSarama(c command) error {
-	config := sarama.NewConfig()
-	config.Version = sarama.V2_1_0_0
+	config := saramaConfig(c)
 	config.Producer.Return.Successes = true
 	config.Producer.Flush.Messages = len(c.Records)
 	config.Producer.Flush.Frequency = time.Minute
@@ -76,8 +76,8 @@ func withKafkaGoConn(c command) error {
 func withFranzGo(c command) error {
 	codecs := map[string]kgo.CompressionCodec{"none": kgo.NoCompression(), "gzip": kgo.GzipCompression(),
 		"snappy": kgo.SnappyCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression()}
-	client, err := kgo.NewClient(kgo.SeedBrokers(c.Bootstrap), kgo.ProducerBatchCompression(codecs[c.Codec]),
-		kgo.ProducerLinger(time.Second))
+	client, err := kgo.NewClient(append(franzGoOptions(c), kgo.ProducerBatchCompression(codecs[c.Codec]),
+		kgo.ProducerLinger(time.Second))...)
 	if err != nil {
 		return err
 	}
@@ -93,6 +93,7 @@ func withFranzGo(c command) error {
 func main() {
 	produce := map[string]func(command) error{"sarama": withSarama, "kafka-go": withKafkaGo,
 		"kafka-go-conn": withKafkaGoConn, "franz-go": withFranzGo}[os.Args[1]]
+	first := map[string]func(command) ([]byte, error){"sarama": firstWithSarama, "franz-go": firstWithFranzGo}[os.Args[1]]
 	commands, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	for {
 		var c command
@@ -100,7 +101,13 @@ func main() {
 			return
 		}
 		answer := map[string]any{"results": []any{}}
-		if err := produce(c); err != nil {
+		var err error
+		if c.Op == "first_value" {
+			answer["value"], err = first(c)
+		} else {
+			err = produce(c)
+		}
+		if err != nil {
 			answer = map[string]any{"error": "error", "message": err.Error()}
 		}
 		if answers.Encode(answer) != nil {
