@@ -110,7 +110,7 @@ TEST_F(ClusterCoreTest, keeps_security_records_and_the_founders_choice_across_a_
   EXPECT_TRUE(core().security().records(rights).contains(api::kRightsChecked));
   EXPECT_EQ(core().security().records(credential), (api::SecurityRecords{{"k", "v"}}));
   EXPECT_EQ(get(core().security().change(first, soon())).refusal, api::Refusal::guard_mismatch);
-  EXPECT_TRUE(get(core().security().change({{{credential, "k", std::nullopt}}}, soon())).ok());
+  EXPECT_TRUE(get(core().security().change({.writes = {{credential, "k", {}}}}, soon())).ok());
   EXPECT_TRUE(core().security().records(credential).empty());
 }
 
