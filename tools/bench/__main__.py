@@ -24,6 +24,7 @@ import slowstore  # noqa: E402
 import scenarios  # noqa: E402
 from context import Context  # noqa: E402
 from harness import installs  # noqa: E402
+from harness.certificates import Authority  # noqa: E402
 
 PAGE = ROOT / "docs/performance.md"
 PICTURES = ROOT / "docs/performance"
@@ -90,12 +91,12 @@ class Bench:
         cores = set(range(1, os.cpu_count())) if pinned else None
         return Context(server, self.client, self.options.volume << 20, cores)
 
-    def shared_turn(self, kind, pinned):
+    def shared_turn(self, kind, pinned, tls):
         """One broker from start to stop, through all rows that both brokers have."""
-        rows = self.rows(lambda row: row.alone is None and (row.pins or not pinned))
+        rows = self.rows(lambda row: row.alone is None and row.tls == tls and (row.pins or not pinned))
         if not rows:
             return
-        with kind(WORK / kind.name, {0} if pinned else None) as server:
+        with kind(WORK / kind.name, {0} if pinned else None, tls=Authority(WORK) if tls else None) as server:
             context = self.context(server, pinned)
             warm = False
             for name, row in rows:
@@ -139,8 +140,9 @@ class Bench:
             print(f"round {number + 1} of {self.options.rounds}", flush=True)
             self.measure_limit()
             for pinned in {"free": [False], "pinned": [True], "both": [False, True]}[self.options.cores]:
-                for kind in kinds:
-                    self.shared_turn(kind, pinned)
+                for tls in (False, True):
+                    for kind in kinds:
+                        self.shared_turn(kind, pinned, tls)
             if servers.Weir in kinds and self.options.cores != "pinned":
                 self.lone_turns()
 

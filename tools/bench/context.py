@@ -42,7 +42,7 @@ class Context:
 
     def command(self, what, *names, **options):
         """A command line of `weir perf`; options are its own, with _ for -; True makes a flag."""
-        words = [self.program, "perf", what, *names, "--bootstrap", self.server.bootstrap, "--output", "json",
+        words = [self.program, "perf", what, *names, *self.server.client_options(), "--output", "json",
                  "--timeout", f"{RUN_SECONDS_MAX}s"]
         for option, value in options.items():
             words.append("--" + option.replace("_", "-"))

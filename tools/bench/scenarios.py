@@ -7,6 +7,7 @@ import collections
 import time
 
 import accounting
+import rawsignin
 import storerows
 import targets
 
@@ -15,6 +16,7 @@ COMMIT_SECONDS = 5
 LATENCY_SECONDS = 10
 IDLE_CONNECTIONS = 10_000
 NEW_CONNECTIONS_PER_S = 1_000
+SIGN_INS = 5_000
 
 
 def warm_up(context):
@@ -156,12 +158,20 @@ def new_connections(context):
             "connect_p99_ms": visits["latency_ms"]["p99"]}
 
 
+def sign_ins(context):
+    before = context.server.cpu_seconds()
+    for _ in range(SIGN_INS):
+        rawsignin.sign_in(context.server.sasl_address)
+    return {"sign_ins_per_core": SIGN_INS / (context.server.cpu_seconds() - before)}
+
+
 SPEED = ("mb_per_s", "cpu_s_per_gib", "peak_rss_mib", "client_cores", "written_per_byte", "store_requests_per_gib",
          "store_usd_per_gib")
 LATENCY = ("p50_ms", "p99_ms", "cpu_s_per_gib", "broker_cores")
 COMMITS = ("offsets_per_s", "p50_ms", "p99_ms", "cpu_us_per_offset", "client_cores")
-# `alone`: only weir, on a broker of its own with these arguments; `pins`: also measured with a core for each side.
-Row = collections.namedtuple("Row", "measure what metrics alone pins", defaults=(None, False))
+# `alone`: only weir, on a broker of its own with these arguments; `pins`: also measured with a core for each side;
+# `tls`: on brokers with a TLS listener.
+Row = collections.namedtuple("Row", "measure what metrics alone pins tls", defaults=(None, False, False))
 # `h` comes first: it looks at a broker that has served nothing.
 ROWS = {
     "h": Row(h_start, "exec to first Metadata answer; idle", ("exec_to_metadata_ms", "idle_rss_mib")),
@@ -185,6 +195,10 @@ ROWS = {
                  ("p99_ms", "p99_alone_ms", "connect_p99_ms")),
     "o-one": Row(o_one, "64 connections commit one offset after the other, pre-encoded", COMMITS),
     "o-many": Row(o_many, "64 connections commit 10 offsets a request, 8 requests in flight, pre-encoded", COMMITS),
+    "s-produce": Row(a_raw, "as a-raw, over TLS", SPEED, pins=True, tls=True),
+    "s-consume": Row(d_raw, "as d-raw, over TLS", SPEED, pins=True, tls=True),
+    "s-sign-in": Row(sign_ins, "a known user signs in with SCRAM on new connections", ("sign_ins_per_core",),
+                     alone={"sasl": True}),
     "h-mem": Row(h_memory, "a, d and f with --memory 256MiB", ("peak_rss_mib",), alone={"memory": "256MiB"}),
     "j-s3": Row(storerows.j_s3, "50 MB/s to versitygw behind the latency of S3",
                 ("p50_ms", "model_p50_ms", "p50_by_model", "p99_ms", "model_p99_ms", "p99_by_model", "mb_per_s",

@@ -11,6 +11,7 @@ import subprocess
 import time
 
 import accounting
+import rawsignin
 import rawwire
 
 READY_SECONDS_MAX = 120
@@ -40,13 +41,16 @@ def free_port():
 
 
 class Server:
-    """`command` is set by the subclass. `exec_to_metadata_ms` is known after the start."""
+    """`command` is set by the subclass. `exec_to_metadata_ms` is known after the start. With `tls`, an Authority
+    of the tests' harness, it has a second listener, which the loads use."""
 
     name = ""
 
-    def __init__(self, directory, cpus=None):
+    def __init__(self, directory, cpus=None, tls=None):
         self.directory = pathlib.Path(directory)
         self.port = free_port()
+        self._authority = tls
+        self.tls_address = f"127.0.0.1:{free_port()}" if tls else None
         self.cpus = cpus
         self.exec_to_metadata_ms = None
         self._process = None
@@ -58,6 +62,18 @@ class Server:
     @property
     def pid(self):
         return self._process.pid
+
+    def client_options(self):
+        """How `weir perf` reaches it."""
+        if not self.tls_address:
+            return ["--bootstrap", self.bootstrap]
+        return ["--bootstrap", self.tls_address, "--tls", "--tls-ca", str(self._authority.pem)]
+
+    def kafka_tls_options(self):
+        """Both brokers get the same certificate and cipher, by Kafka's options."""
+        self._authority.issue("broker")
+        return [f"ssl.keystore.location={self._authority.pkcs12('broker', 'bench')}", "ssl.keystore.password=bench",
+                "ssl.keystore.type=PKCS12", "ssl.cipher.suites=TLS_AES_256_GCM_SHA384"]
 
     def command(self):
         raise NotImplementedError
@@ -148,13 +164,21 @@ class Weir(Server):
     name = "weir"
     binary = None
 
-    def __init__(self, directory, cpus=None, store=None, sync=False, memory=None, s3=None):
-        super().__init__(directory, cpus)
+    def __init__(self, directory, cpus=None, store=None, sync=False, memory=None, s3=None, tls=None, sasl=False):
+        super().__init__(directory, cpus, tls)
         self.store = store or self.directory / "data"
         self.admin = f"127.0.0.1:{free_port()}"
         self.s3 = s3
         self._sync = sync
         self._more = ["--memory", memory] if memory else []
+        self.sasl_address = f"127.0.0.1:{free_port()}" if sasl else None
+
+    def prepare(self):
+        if self.sasl_address:
+            self._more += ["--listen", f"sasl_plaintext://{self.sasl_address}", "--admin-password", rawsignin.PASSWORD,
+                           "--set", "super.users=User:ANONYMOUS"]
+        if self.tls_address:
+            self._more += ["--listen", f"ssl://{self.tls_address}", *(f"--set={line}" for line in self.kafka_tls_options())]
 
     def command(self):
         url = f"file://{self.store}" + ("" if self._sync else "?sync=none")
@@ -198,8 +222,11 @@ class Kafka(Server):
 
     def prepare(self):
         self._properties = self.directory / "server.properties"
-        self._properties.write_text(KAFKA_PROPERTIES.format(port=self.port, controller=free_port(),
-                                                            directory=self.directory))
+        text = KAFKA_PROPERTIES.format(port=self.port, controller=free_port(), directory=self.directory)
+        if self.tls_address:
+            text = text.replace("\nlisteners=", f"\nlisteners=SSL://{self.tls_address},").replace(".map=", ".map=SSL:SSL,")
+            text += "\n".join(self.kafka_tls_options())
+        self._properties.write_text(text)
         # Any id will do; this is 16 zero bytes in the form that the tool wants.
         formatted = subprocess.run(["java", "-cp", self.class_path, "kafka.tools.StorageTool", "format", "-t", "A" * 22,
                                     "-c", str(self._properties)], capture_output=True, text=True)
