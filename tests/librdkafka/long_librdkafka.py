@@ -2,6 +2,7 @@
 
 The runs go side by side (WEIR_JOBS, else two per core, for most of them wait), each on a broker of its own; what measures
 latencies follows alone. A run that should pass and fails is repeated once. A table of all of them is printed at the end.
+With WEIR_SASL_SSL=1 they sign in over TLS; then a run may also skip itself, as several do on any broker with sign-in.
 """
 import concurrent.futures
 import os
@@ -14,6 +15,8 @@ import suite
 from harness import installs
 
 JOBS = int(os.environ.get("WEIR_JOBS", "0")) or 2 * (os.cpu_count() or 1)
+SECURE = os.environ.get("WEIR_SASL_SSL") == "1"
+GOOD = ("passed", "skipped") if SECURE else ("passed",)
 EXPECTED = expected.read()
 SLOWEST = "0113"  # ten minutes: begun last it would keep everybody waiting
 ALONE = ("0055", "0127")  # measure times of a few milliseconds, after everything else
@@ -21,6 +24,11 @@ ALONE = ("0055", "0127")  # measure times of a few milliseconds, after everythin
 
 def method_of(run):
     return "test_" + re.sub(r"\W", "_", run)
+
+
+def must_pass(run):
+    verdict = EXPECTED[run][0]
+    return expected.VERDICTS[verdict][1] or (SECURE and verdict == "sign-in")
 
 
 def wanted(run):
@@ -49,11 +57,10 @@ class Librdkafka(unittest.TestCase):
 
     @classmethod
     def outcome_of(cls, run):
-        must_pass = expected.VERDICTS[EXPECTED[run][0]][1]
-        outcome = brokers.attempt(cls.tests, run, brokers.weir, keep_files=must_pass)
-        if outcome.state == "passed" or not must_pass:
+        outcome = brokers.attempt(cls.tests, run, brokers.weir, keep_files=must_pass(run), secure=SECURE)
+        if outcome.state in GOOD or not must_pass(run):
             return outcome
-        again = brokers.attempt(cls.tests, run, brokers.weir)
+        again = brokers.attempt(cls.tests, run, brokers.weir, secure=SECURE)
         again.reason = f"{again.reason + '; ' if again.reason else ''}the first time: {outcome.reason}"
         return again
 
@@ -73,14 +80,14 @@ class Librdkafka(unittest.TestCase):
                 outcome = future.result()
                 print(f"{run:32} {outcome.state:8} {outcome.seconds:6.1f} s  {EXPECTED[run][0]:12}  {outcome.reason}")
         for run, future in cls.outcomes.items():
-            if not future.cancelled() and future.result().state == "passed" and not expected.VERDICTS[EXPECTED[run][0]][1]:
+            if not future.cancelled() and future.result().state == "passed" and not must_pass(run):
                 print(f"{run} passes; expected.txt says {EXPECTED[run][0]!r}")
 
     def check(self, run):
         outcome = self.outcomes[run].result()
         print(f"{outcome.state} in {outcome.seconds:.1f} s ... ", end="", flush=True)
-        if expected.VERDICTS[EXPECTED[run][0]][1]:
-            self.assertEqual(outcome.state, "passed", outcome.reason)
+        if must_pass(run):
+            self.assertIn(outcome.state, GOOD, outcome.reason)
 
     def test_the_list_names_every_number_and_no_other(self):
         runs, local = suite.table(self.tests)

@@ -20,6 +20,7 @@ RUN_SECONDS_MAX = 1800  # the suite watches its own functions; this ends what it
 BROKER_OPTIONS = {"default": {"num.partitions": 4, "auto.create.topics.enable": "true"},
                   "noautocreate": {"num.partitions": 4, "auto.create.topics.enable": "false"}}
 TIMEOUT_MULTIPLIER = 2
+TOOL_SETTINGS = "client.properties"  # Kafka's tools sign in with this file, if it lies beside the log of a run.
 KAFKA_VERSION = "4.4.0"
 ENTRY = re.compile(r"_TEST\(((\d{4})_\w+),(.*)", re.DOTALL)
 FAILURE = re.compile(r"### Test \"(.*?)\" failed at (\S+?):\d+:.*?###\n(.*)")
@@ -82,17 +83,20 @@ def _judge(report, log, status, seconds, part):
     return Outcome("skipped", seconds, skips or "no function ran")
 
 
-def run(tests, name, bootstrap, log_path, protocol="classic"):
-    """Runs `name` against the broker at `bootstrap`; `protocol` is that of the consumer groups."""
+def run(tests, name, client, log_path, protocol="classic"):
+    """Runs `name` with the settings `client`, which name the broker; `protocol` is that of the consumer groups."""
     number, scenario, part = split(name)
     work = log_path.parent
     configuration, report = work / f"{log_path.stem}.conf", work / f"{log_path.stem}.json"
-    configuration.write_text(f"bootstrap.servers={bootstrap}\ntest.timeout.multiplier={TIMEOUT_MULTIPLIER}\n")
+    settings = {**client, "test.timeout.multiplier": TIMEOUT_MULTIPLIER}
+    configuration.write_text("".join(f"{option}={value}\n" for option, value in settings.items()))
     report.unlink(missing_ok=True)
     environment = {**os.environ, "TESTS": number, "TEST_SCENARIO": scenario, "TEST_REPORT": str(report),
-                   "TEST_KAFKA_VERSION": KAFKA_VERSION, "RDKAFKA_TEST_CONF": str(configuration), "BROKERS": bootstrap,
-                   "LD_LIBRARY_PATH": "../src:../src-cpp",
+                   "TEST_KAFKA_VERSION": KAFKA_VERSION, "RDKAFKA_TEST_CONF": str(configuration),
+                   "BROKERS": client["bootstrap.servers"], "LD_LIBRARY_PATH": "../src:../src-cpp",
                    "KAFKA_PATH": str(tests.parent.parent / "kafka"), "TEST_CONSUMER_GROUP_PROTOCOL": protocol}
+    if (work / TOOL_SETTINGS).exists():
+        environment["COMMAND_CONFIG"] = str(work / TOOL_SETTINGS)
     if part:
         environment["SUBTESTS"] = part
     begun = time.monotonic()

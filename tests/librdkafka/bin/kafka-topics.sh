@@ -1,2 +1,3 @@
 #!/bin/sh
-exec "$(dirname "$0")/kafka-run-class.sh" org.apache.kafka.tools.TopicCommand "$@"
+exec "$(dirname "$0")/kafka-run-class.sh" org.apache.kafka.tools.TopicCommand "$@" \
+  ${COMMAND_CONFIG:+--command-config "$COMMAND_CONFIG"}
