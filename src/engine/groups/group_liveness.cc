@@ -167,8 +167,14 @@ void GroupLiveness::notice_peers() {
   for (auto at = groups_.begin(); at != groups_.end(); ++at) schedule(at, parts_.clock.now());
 }
 
+/// A store that has throttled lets some brokers write much later than others. So a member that
+/// depends on the vouchers of a peer has a whole session after an outage.
 MonoTime GroupLiveness::last_life(const Watch& watch) const {
-  return std::max({watch.sign_seen, watch.heard, peers_since_});
+  const MonoTime life = std::max({watch.sign_seen, watch.heard, peers_since_});
+  const std::optional<MonoTime> outage = parts_.clock.last_outage();
+  if (alone_ || watch.asked || !outage) return life;
+  const MonoTime now = parts_.clock.now();
+  return std::max(life, now - (parts_.clock.on_loop(now) - *outage));
 }
 
 bool GroupLiveness::is_vouched(const Watch& watch) const {

@@ -164,6 +164,17 @@ TEST_F(GroupOutageTest, a_member_whose_vouchers_could_not_be_written_stays) {
   }
 }
 
+TEST_F(GroupOutageTest, a_member_stays_if_its_broker_can_write_much_later_than_a_peer) {
+  testing::SteeredBroker& b = steered("b");
+  form_group();
+  for (int second = 0; second < 130; ++second) {
+    b.log.creates_unclear = second >= 10 && second < 80;
+    outage_ = second >= 10 && second < 110;
+    world_.run_for(1s);
+    EXPECT_EQ(beat("a", a_, "old", 1), api::Refusal::none) << second;
+  }
+}
+
 TEST_F(GroupOutageTest, a_consumer_whose_id_no_client_was_told_gets_no_partitions) {
   outage_ = true;
   ASSERT_TRUE(consumer_beat("untold", 0).failure.has_value());

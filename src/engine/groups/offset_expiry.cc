@@ -9,6 +9,7 @@
 #include "state/consumer_groups/embedded.h"
 #include "state/groups/classic.h"
 #include "state/groups/offset_table.h"
+#include "state/limits.h"
 
 namespace weir::engine {
 
@@ -96,7 +97,12 @@ bool OffsetExpiry::is_old(Position at, std::int64_t wall_ms) const {
   if (at < old_before_) return true;
   if (wall_ms > old_until_ms_) return false;
   const std::optional<std::int64_t> folded = parts_.follower.state().folded_by_ms(at);
-  return folded && *folded <= old_until_ms_;
+  if (!folded) return false;
+  // A mark may repeat an old reading, and so be too early. That matters only if the writer's clock
+  // is behind as well.
+  const bool writer_is_behind =
+      wall_ms < *folded - 2 * options_.maintenance.clock_interval_idle / 1ms;
+  return *folded + (writer_is_behind ? state::kClockStepMaxMs : 0) <= old_until_ms_;
 }
 
 bool OffsetExpiry::is_long_empty(const state::Group& group) const {
