@@ -148,7 +148,9 @@ MonoTime EntryWriter::next_start() {
 
 /// A failed read is no obstacle: the create finds out by itself.
 rt::Task<void> EntryWriter::read_what_others_wrote() {
-  if (!parts_.pacer.active() || parts_.follower.state().brokers().size() <= 1) co_return;
+  const state::State& state = parts_.follower.state();
+  const std::size_t own = state.is_registered(source_.queue.incarnation()) ? 1 : 0;
+  if (!parts_.pacer.active() || state.brokers().size() <= own) co_return;
   auto found = co_await parts_.follower.read_next();
   while (found && *found) found = co_await parts_.follower.read_next();
 }
