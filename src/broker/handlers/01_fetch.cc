@@ -16,6 +16,8 @@
 //
 // There is never a preferred read replica, because Metadata already names a leader in the client's
 // zone, and never a diverging epoch, because no end is ever truncated.
+#include "broker/access/denial.h"
+#include "broker/access/resolve.h"
 #include "broker/deadlines.h"
 #include "broker/handlers/fetch_plan.h"
 #include "broker/handlers/handlers.h"
@@ -74,6 +76,19 @@ api::FetchOptions options_of(Broker& broker, const RequestContext& context, cons
   return options;
 }
 
+/// A right may end while a fetch is parked. The client then asks again, and is denied.
+void withhold_forbidden(const TopicView& view, const std::vector<ResolvedAsk>& asks,
+                        std::vector<api::FetchedPartition>& got) {
+  std::size_t next = 0;
+  for (const ResolvedAsk& ask : asks) {
+    if (ask.error != KafkaError::none) continue;
+    api::FetchedPartition& part = got.at(next++);
+    if (!view.hides(ask.at.topic)) continue;
+    part = {};
+    part.failure = Error{ErrorCode::unavailable, "the rights have changed"};
+  }
+}
+
 /// Fetches what can be fetched; the other asks have their errors already.
 rt::Task<std::vector<api::FetchedPartition>> read(Broker& broker, const RequestContext& context,
                                                   const Request& request,
@@ -86,9 +101,13 @@ rt::Task<std::vector<api::FetchedPartition>> read(Broker& broker, const RequestC
     items.push_back({ask.at, Offset(ask.ask.offset), positive(ask.ask.bytes_max)});
   }
   if (items.empty() && errors) co_return std::vector<api::FetchedPartition>();
-  co_return co_await broker.engine().fetch(std::move(items),
-                                           options_of(broker, context, request, errors),
-                                           &context.connection.cancelled);
+  const std::uint64_t rights = rights_version(broker.engine().security());
+  auto got =
+      co_await broker.engine().fetch(std::move(items), options_of(broker, context, request, errors),
+                                     &context.connection.cancelled);
+  if (rights != rights_version(broker.engine().security()))
+    withhold_forbidden(TopicView(Access(broker, context), Operation::read), asks, got);
+  co_return got;
 }
 
 /// Returns false if the client's quota has no room for the records. They are then dropped before

@@ -8,6 +8,7 @@
 #include "wire/create_topics.h"
 #include "wire/delete_acls.h"
 #include "wire/describe_acls.h"
+#include "wire/fetch.h"
 #include "wire/manage_rights.h"
 
 namespace weir::broker::handlers {
@@ -136,6 +137,21 @@ TEST_F(Acls, do_not_deny_what_another_broker_has_just_allowed) {
   EXPECT_FALSE(client_.next_frame());
   testing::RawClient again = rig_.connect();
   EXPECT_EQ(again.call<CreateTopicsResponse>(new_topic("t"), 4).topics.at(0).error_code, 0);
+}
+
+TEST_F(Acls, end_a_fetch_that_was_parked_before_its_right_ended) {
+  ASSERT_EQ(create_topic("t"), 0);
+  client_.send(
+      FetchRequest{.max_wait_ms = 60'000,
+                   .min_bytes = 1,
+                   .topics = {{.topic = "t", .partitions = {{.partition_max_bytes = 1'000}}}}},
+      12);
+  rig_.world.run_for(1s);
+  rig_.engine.security_state.write(
+      {api::SecurityKind::rights, std::string(api::kRightsChecked), ""});
+  const auto answer = client_.receive<FetchResponse>(12).responses.at(0).partitions.at(0);
+  EXPECT_NE(answer.error_code, 0);
+  EXPECT_EQ(answer.high_watermark, -1);
 }
 
 struct AclsWithOpenDefault : Acls {
