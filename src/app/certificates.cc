@@ -96,6 +96,11 @@ rt::Task<void> Certificates::refresh(Watched& watched) {
   auto loaded = co_await rt::run_blocking(parts_.loop, parts_.workers, [&watched] {
     return load_files(watched.settings, watched.in_force);
   });
+  const WallMillis now = parts_.loop.wall_now();
+  if (loaded && *loaded && (*loaded)->context.expiry() < now &&
+      watched.tls->context.get().expiry() >= now)
+    loaded = fail(ErrorCode::invalid_argument,
+                  watched.settings.certificates.source.name + " has expired");
   const std::string problem = loaded ? "" : loaded.error().message;
   if (std::exchange(watched.problem, problem) != problem) watched.problem_looks = 0;
   if (!loaded && ++watched.problem_looks == kLooksBeforeWarning)

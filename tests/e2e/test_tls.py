@@ -11,7 +11,7 @@ import subprocess
 from harness import installs
 from harness.broker import binary, free_port
 from harness.case import BrokerCase
-from harness.certificates import Authority
+from harness.certificates import Authority, openssl
 from harness.kcat import Kcat, KcatError
 from harness.process import Process
 from harness.wait import until
@@ -135,6 +135,14 @@ class Swap(TlsCase):
         self.assertEqual(held.recv(8)[4:], b"\0\0\0\1")
         self.assertTrue(Kcat().run(*self.kcat_words(), "-C", "-t", "t", "-e", "-q") == b"".join(sent))
         self.assert_logs(broker, "warn certificate_expires listener=SSL days_left=")
+
+    def test_an_expired_certificate_does_not_replace_a_valid_one(self):
+        broker = self.start(*self.files)
+        stale = self.fleet.work / "stale.pem"
+        openssl("x509", "-in", self.pem, "-signkey", self.key, "-days", "-1", "-out", stale)
+        stale.replace(self.pem)
+        self.assert_logs(broker, "has expired")
+        self.assertEqual(self.name_shown(), "broker")
 
 
 class AdminPages(TlsCase):
