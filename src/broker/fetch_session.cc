@@ -60,7 +60,7 @@ FetchPlan FetchSessionCache::plan(FetchSessionRequest request, MonoTime now, std
   if (request.epoch > 0) return resume(std::move(request), now);
   // Epoch 0 begins anew and -1 ends: both close the session that the client had.
   if (request.session_id != 0) {
-    auto found = sessions_.find(request.session_id);
+    auto found = find(request);
     if (found != sessions_.end()) remove(found);
   }
   if (request.epoch == 0) return create(std::move(request), now, random);
@@ -79,6 +79,7 @@ FetchPlan FetchSessionCache::create(FetchSessionRequest request, MonoTime now,
     random ^= random >> 29;
   }
   auto session = std::make_shared<FetchSession>(id, request.uses_topic_ids, now);
+  session->owner_ = std::move(request.principal);
   for (const FetchAsk& ask : request.asks) session->put(ask);
   partitions_ += session->size();
   bytes_ += session->bytes();
@@ -88,7 +89,7 @@ FetchPlan FetchSessionCache::create(FetchSessionRequest request, MonoTime now,
 }
 
 FetchPlan FetchSessionCache::resume(FetchSessionRequest request, MonoTime now) {
-  auto found = sessions_.find(request.session_id);
+  auto found = find(request);
   if (found == sessions_.end()) return {.error = KafkaError::fetch_session_id_not_found};
   std::shared_ptr<FetchSession> session = found->second;
   if (session->uses_topic_ids_ != request.uses_topic_ids)
@@ -114,6 +115,12 @@ FetchPlan FetchSessionCache::resume(FetchSessionRequest request, MonoTime now) {
   }
   FetchPlan plan{.session = session, .incremental = true, .asks = session->asks()};
   return plan;
+}
+
+FetchSessionCache::Sessions::iterator FetchSessionCache::find(const FetchSessionRequest& request) {
+  const auto found = sessions_.find(request.session_id);
+  const bool is_own = found != sessions_.end() && found->second->owner_ == request.principal;
+  return is_own ? found : sessions_.end();
 }
 
 void FetchSessionCache::remove(Sessions::iterator at) {

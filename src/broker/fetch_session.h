@@ -81,6 +81,7 @@ class FetchSession {
 
   std::int32_t id_;
   bool uses_topic_ids_;
+  std::string owner_;
   std::int32_t next_epoch_ = 1;
   MonoTime created_;
   MonoTime last_used_;
@@ -96,6 +97,8 @@ struct FetchSessionRequest {
   bool uses_topic_ids = false;
   std::vector<FetchAsk> asks;
   std::vector<FetchKey> forgotten;
+  /// A session exists only for the principal that began it.
+  std::string principal;
 };
 
 /// What to do for a request.
@@ -126,6 +129,7 @@ class FetchSessionCache {
   using Sessions = std::map<std::int32_t, std::shared_ptr<FetchSession>>;
   FetchPlan create(FetchSessionRequest request, MonoTime now, std::uint64_t random);
   FetchPlan resume(FetchSessionRequest request, MonoTime now);
+  Sessions::iterator find(const FetchSessionRequest& request);
   void remove(Sessions::iterator at);
   /// Makes room for a session of these partitions; false if nobody may be evicted for it.
   bool make_room(const std::vector<FetchAsk>& asks, MonoTime now);

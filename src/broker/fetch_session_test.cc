@@ -40,6 +40,15 @@ TEST(FetchSession, epoch_zero_creates_a_session_and_answers_everything) {
   EXPECT_TRUE(plan.session->note(key(0), quiet(), true));
 }
 
+TEST(FetchSession, is_neither_read_nor_moved_nor_closed_by_another_principal) {
+  FetchSessionCache cache(10);
+  const std::int32_t id = begin(cache, {ask(0)}).session->id();
+  EXPECT_EQ(cache.plan({.session_id = id, .epoch = 1, .principal = "User:eve"}, kStart, 1).error,
+            KafkaError::fetch_session_id_not_found);
+  cache.plan({.session_id = id, .epoch = -1, .principal = "User:eve"}, kStart, 1);
+  EXPECT_TRUE(cache.plan({.session_id = id, .epoch = 1}, kStart, 1).incremental);
+}
+
 TEST(FetchSession, without_epoch_there_is_none) {
   FetchSessionCache cache(10);
   FetchPlan plan = cache.plan({.epoch = -1, .asks = {ask(0)}}, kStart, 1);

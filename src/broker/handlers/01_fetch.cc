@@ -228,8 +228,10 @@ rt::Task<PoolHold> hold_memory(Broker& broker, const RequestContext& context, Fe
 }
 
 rt::Task<Fetched> handle(Broker& broker, const RequestContext& context, const Request& request) {
-  FetchPlan plan = broker.fetch_sessions().plan(session_request(request, context.version),
-                                                broker.loop().now(), broker.random().next());
+  FetchSessionRequest asked = session_request(request, context.version);
+  asked.principal = context.connection.principal;
+  FetchPlan plan =
+      broker.fetch_sessions().plan(std::move(asked), broker.loop().now(), broker.random().next());
   if (plan.error != KafkaError::none) {
     Fetched out;
     out.response.error_code = context.code_of(plan.error);
