@@ -52,6 +52,11 @@ Result<void> Certificates::add(const TlsOptions& own, const broker::config::Stat
                             "Whole days until the certificate of a listener expires.",
                             "listener=\"" + listener.name + "\"")});
   report_expiry(watched_.back());
+  const WallMillis now = parts_.loop.wall_now();
+  if (!(*loaded)->context.is_valid_at(now) && (*loaded)->context.expiry() >= now)
+    parts_.logger.warn(
+        "certificate_not_valid_yet",
+        {{"listener", listener.name}, {"advice", "clients refuse it for now; check the clocks"}});
   return {};
 }
 
@@ -97,10 +102,10 @@ rt::Task<void> Certificates::refresh(Watched& watched) {
     return load_files(watched.settings, watched.in_force);
   });
   const WallMillis now = parts_.loop.wall_now();
-  if (loaded && *loaded && (*loaded)->context.expiry() < now &&
-      watched.tls->context.get().expiry() >= now)
+  if (loaded && *loaded && !(*loaded)->context.is_valid_at(now) &&
+      watched.tls->context.get().is_valid_at(now))
     loaded = fail(ErrorCode::invalid_argument,
-                  watched.settings.certificates.source.name + " has expired");
+                  watched.settings.certificates.source.name + " has expired, or is not valid yet");
   const std::string problem = loaded ? "" : loaded.error().message;
   if (std::exchange(watched.problem, problem) != problem) watched.problem_looks = 0;
   if (!loaded && ++watched.problem_looks == kLooksBeforeWarning)

@@ -15,12 +15,12 @@ std::unexpected<Error> wrong(std::string message) {
   return fail(ErrorCode::invalid_argument, std::move(message));
 }
 
-WallMillis expiry_of(const X509* certificate) {
+WallMillis millis_of(const ASN1_TIME* time) {
   const std::unique_ptr<ASN1_TIME, decltype(&ASN1_TIME_free)> epoch(ASN1_TIME_set(nullptr, 0),
                                                                     ASN1_TIME_free);
   int days = 0;
   int seconds = 0;
-  ASN1_TIME_diff(&days, &seconds, epoch.get(), X509_get0_notAfter(certificate));
+  ASN1_TIME_diff(&days, &seconds, epoch.get(), time);
   return WallMillis((std::int64_t{days} * 86'400 + seconds) * 1'000);
 }
 
@@ -92,7 +92,8 @@ Result<void> Context::take_identity(const Material& material) {
     const long taken = first ? SSL_CTX_use_certificate(context_.get(), certificate.get())
                              : SSL_CTX_add1_chain_cert(context_.get(), certificate.get());
     if (taken != 1) return wrong(source.name + " cannot be used: " + take_error());
-    const WallMillis expiry = expiry_of(certificate.get());
+    const WallMillis expiry = millis_of(X509_get0_notAfter(certificate.get()));
+    beginning_ = std::max(beginning_, millis_of(X509_get0_notBefore(certificate.get())));
     expiry_ = std::min(expiry_.value_or(expiry), expiry);
   }
   if (SSL_CTX_use_PrivateKey(context_.get(), own->key.get()) != 1)

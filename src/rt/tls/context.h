@@ -68,6 +68,8 @@ class Context {
 
   /// When the first of our own certificates expires; nothing if we have none.
   std::optional<WallMillis> expiry() const { return expiry_; }
+  /// Whether all of our own certificates have begun and none has expired.
+  bool is_valid_at(WallMillis now) const { return beginning_ <= now && now <= expiry_; }
 
  private:
   friend class Stream;
@@ -77,6 +79,7 @@ class Context {
 
   /// Shared, because OpenSSL counts the references of its streams to it as well.
   std::shared_ptr<ssl_ctx_st> context_;
+  WallMillis beginning_{INT64_MIN};
   std::optional<WallMillis> expiry_;
   bool check_host_name_ = false;
 };

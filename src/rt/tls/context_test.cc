@@ -80,5 +80,15 @@ TEST_F(Contexts, expire_with_the_first_certificate_of_their_chain) {
   EXPECT_EQ((expiry(own) - expiry(own + brief.pem()) + 43'200'000) / 86'400'000, 20);
 }
 
+TEST_F(Contexts, are_valid_only_from_their_beginning_to_their_end) {
+  const Context context = Context::for_server({own_.identity()}, {}).value();
+  const auto valid_days_before_the_end = [&](std::int64_t days) {
+    return context.is_valid_at(WallMillis(context.expiry().value().value - days * 86'400'000));
+  };
+  EXPECT_FALSE(valid_days_before_the_end(131));
+  EXPECT_TRUE(valid_days_before_the_end(129));
+  EXPECT_FALSE(valid_days_before_the_end(-1));
+}
+
 }  // namespace
 }  // namespace weir::rt::tls
