@@ -12,6 +12,9 @@ namespace {
 /// Every TLS connection begins with a record of one of these types.
 constexpr std::byte kAlertRecord{21};
 constexpr std::byte kHandshakeRecord{22};
+/// OpenSSL does not answer plaintext. Java sends a fatal alert, by which Kafka's clients know what
+/// is wrong.
+constexpr std::string_view kPlaintextAlert{"\x15\x03\x03\x00\x02\x02\x46", 7};
 
 long control(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1 : 0; }
 
@@ -83,16 +86,20 @@ Task<Result<void>> Session::flush() {
   co_return written;
 }
 
-Error Session::failure() const {
+Error Session::failure() {
   std::string reason = take_error();
   if (SSL_is_init_finished(ssl.get()) == 1 && !reason.contains("alert"))
     return {ErrorCode::unavailable, "TLS failed: " + reason};
-  if (first_byte_ != kHandshakeRecord && first_byte_ != kAlertRecord)
+  if (first_byte_ != kHandshakeRecord && first_byte_ != kAlertRecord) {
+    if (SSL_is_server(ssl.get()) != 1)
+      return {ErrorCode::configuration,
+              "the server answered in plaintext, so this port has no TLS"};
+    const Bytes alert = as_bytes(kPlaintextAlert);
+    output_.assign(alert.begin(), alert.end());
     return {ErrorCode::configuration,
-            SSL_is_server(ssl.get()) == 1
-                ? "this port needs TLS and the client sent plaintext; set its security.protocol to "
-                  "SSL or SASL_SSL"
-                : "the server answered in plaintext, so this port has no TLS"};
+            "this port needs TLS and the client sent plaintext; set its security.protocol to SSL "
+            "or SASL_SSL"};
+  }
   if (const long verdict = SSL_get_verify_result(ssl.get()); verdict != X509_V_OK)
     reason = std::string("the peer's certificate is not accepted: ") +
              X509_verify_cert_error_string(verdict);

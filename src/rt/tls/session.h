@@ -31,8 +31,8 @@ class Session {
   Task<Result<void>> flush();
   std::size_t output_bytes() const { return output_.size(); }
   void expect_output(std::size_t bytes) { output_.reserve(bytes); }
-  /// Explains the failure of the last call to OpenSSL.
-  Error failure() const;
+  /// Explains the failure of the last call to OpenSSL. It may leave an alert in the output.
+  Error failure();
 
  private:
   static const BIO_METHOD* method();

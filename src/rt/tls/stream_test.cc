@@ -146,6 +146,7 @@ TEST_F(Streams, say_that_a_client_speaks_plaintext) {
   ASSERT_TRUE(get(plain->write({&request, 1})).has_value());
   accept();
   EXPECT_THAT(problem(get(server_->handshake(soon()))), HasSubstr("security.protocol"));
+  EXPECT_EQ(get(read_all(*plain, 3, 3)), "\x15\x03\x03");
 }
 
 TEST_F(Streams, give_up_on_a_silent_peer) {
