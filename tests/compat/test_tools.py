@@ -128,7 +128,7 @@ class Tools(ToolCase):
     def test_api_versions_are_those_of_kafka_for_what_is_served(self):
         shown = self.tool("BrokerApiVersionsCommand")
         served = dict(re.findall(r"(\w+)\(\d+\): (\d+(?: to \d+)?) ", shown))
-        self.assertNotIn("UNKNOWN", shown)
+        self.assertEqual(re.findall(r"UNKNOWN\((\d+)\)", shown), ["10000"], "ManageRights is weir's only API of its own")
         for name, versions in {"Produce": "0 to 13", "Fetch": "4 to 18", "ListOffsets": "1 to 11", "Metadata": "0 to 13",
                                "ApiVersions": "0 to 5", "CreateTopics": "2 to 7", "InitProducerId": "0 to 5",
                                "DescribeConfigs": "1 to 4", "DescribeCluster": "0 to 2"}.items():

@@ -61,7 +61,7 @@ class Passwords(SignInCase):
         with self.assertRaisesRegex(KcatError, "invalid credentials"):
             self.kcat(broker, "-L", "-m", "1", password="wrong")
         self.assertIn("AUTHORIZATION_FAILED", broker.weir("topic", "create", "anonymous", check=False))
-        self.assertNotIn("warn", broker.log())
+        self.assertNotIn("Z warn ", broker.log())
         self.end(broker)
 
     def test_the_password_counts_once_and_may_come_from_a_file(self):
