@@ -119,8 +119,12 @@ void ClusterRun::add_writers() {
 
 void ClusterRun::add_writer(PartitionRef at) {
   Caller& caller = clients_->make<Caller>(*cluster_, *clients_);
-  start_client(*clients_, clients_->make<Writer>(caller, *topics_,
-                                                 draw_writer(options_, at, world_.random())));
+  WriterOptions writer = draw_writer(options_, at, world_.random());
+  // A call to a broker that dies may hang until it times out. A writer that waits a whole life
+  // would send again just in time for the next death, for ever.
+  if (const auto life = cluster_->options().life)
+    writer.time_out = std::min(writer.time_out, *life / 2);
+  start_client(*clients_, clients_->make<Writer>(caller, *topics_, writer));
 }
 
 KafkaClientParts ClusterRun::kafka_parts(rt::sim::SimNode& node) {
