@@ -32,9 +32,9 @@ TEST_F(AgeingTest, a_clock_that_was_behind_does_not_age_records) {
   begin("a", -50min);
   const api::PartitionRef at = make_topic("t", {{"retention.ms", "1800000"}});
   write(at, {});
-  world_.run_for(15s);
+  world_.run_for(3min);  // The slow clock dates the commit.
   begin();
-  world_.run_for(29min);
+  world_.run_for(26min);
   EXPECT_EQ(read(at).size(), 1u);
   world_.run_for(2min);
   EXPECT_EQ(read(at).size(), 0u);
