@@ -157,7 +157,7 @@ Result<Properties> read_properties(const Settings& settings, const ReadFile& rea
 
 Result<std::string> read_protocol(Sources& in) {
   const std::optional<Setting> given = in.take({"security.protocol"});
-  const std::string name = given ? upper_case(given->text) : "PLAINTEXT";
+  std::string name = given ? upper_case(given->text) : "PLAINTEXT";
   if (given && name != "PLAINTEXT" && name != "SSL" && name != "SASL_PLAINTEXT" &&
       name != "SASL_SSL")
     return wrong(*given, "it is none of PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL");
