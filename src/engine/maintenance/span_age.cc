@@ -14,6 +14,14 @@ bool has_usable_timestamp(const state::State& state, const state::SpanInfo& span
          span.max_timestamp_ms - kClockToleranceMs <= state.clock_ms();
 }
 
+/// A timestamp that is near the present and far after its commit shows that the clock which dated
+/// the commit was wrong, and that it may still be slow.
+bool refutes(const state::State& state, const state::SpanInfo& span, std::int64_t date) {
+  constexpr std::int64_t kNearMs = 3'600'000;
+  return span.max_timestamp_ms >= 0 && span.max_timestamp_ms - kNearMs <= state.clock_ms() &&
+         span.max_timestamp_ms - kNearMs > date;
+}
+
 }  // namespace
 
 std::optional<std::int64_t> committed_ms(const state::State& state, const state::SpanInfo& span) {
@@ -29,6 +37,7 @@ std::optional<std::int64_t> written_ms(const state::State& state, const state::S
   if (span.written_ms >= 0) date = std::min(span.written_ms, date.value_or(span.written_ms));
   if (usable || (!date && span.max_timestamp_ms >= 0))
     return std::max(span.max_timestamp_ms, date.value_or(-1));
+  if (date && refutes(state, span, *date)) return span.max_timestamp_ms;
   return date;
 }
 
