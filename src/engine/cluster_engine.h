@@ -41,6 +41,8 @@ class ClusterEngine final : public api::Engine {
     rt::Workers* workers = nullptr;
     /// Hears of the death of other brokers where `witness` cannot.
     PeerWatch* peers = nullptr;
+    /// Carries calls to other brokers. The engine starts and stops it.
+    peers::Mesh* mesh = nullptr;
   };
   ClusterEngine(Parts parts, Options options);
 

@@ -33,6 +33,7 @@ ClusterCore::ClusterCore(Parts parts, Options options)
                 std::min(options_.maintenance.log_grace, options_.maintenance.log_grace_trusted),
                 {.after_fold = std::bind_front(&ClusterCore::after_fold, this),
                  .readability_changed = [this] { after_readability_changed(); }}),
+      roster_(parts.loop, follower_, parts.mesh, [this] { return proposer_.incarnation(); }),
       pacer_(parts.loop, options_.request_budget),
       proposer_({.loop = parts.loop,
                  .random = parts.random,
@@ -148,6 +149,7 @@ rt::Task<Result<void>> ClusterCore::open_log(MonoTime deadline) {
                                                  " belongs to cluster \"" + stored +
                                                  "\", not to \"" + options_.cluster_id +
                                                  "\"; check --store, or leave --cluster-id out");
+  if (parts_.mesh) parts_.mesh->start(roster_);
   scope_.spawn(proposer_.run());
   scope_.spawn(poller_.run());
   log_open_ = true;
@@ -189,6 +191,10 @@ rt::Task<void> ClusterCore::leave(MonoTime deadline) {
   proposer_.stop(deadline);
   follower_.stop();
   co_await scope_.join();
+  if (parts_.mesh) {
+    parts_.mesh->stop();
+    co_await parts_.mesh->join();
+  }
   co_await groups_.join();
   co_await follower_.join();
 }

@@ -21,6 +21,7 @@
 #include "engine/groups/coordinator.h"
 #include "engine/log/follower.h"
 #include "engine/log/proposer.h"
+#include "engine/log/roster.h"
 #include "engine/log/snapshotter.h"
 #include "engine/members/membership.h"
 #include "engine/options.h"
@@ -47,6 +48,8 @@ class ClusterCore {
     /// These two notice the death of another broker before its session ends. Both may be null.
     DeathWitness* witness = nullptr;
     PeerWatch* peers = nullptr;
+    /// Without a mesh this broker does everything through the store.
+    peers::Mesh* mesh = nullptr;
   };
   ClusterCore(Parts parts, Options options);
   /// Must be the first call. The data half is built on the core, so it cannot be one of the parts.
@@ -93,6 +96,7 @@ class ClusterCore {
   const state::State& state() const { return follower_.state(); }
   DecisionRing& decisions() { return decisions_; }
   Follower& follower() { return follower_; }
+  Roster& roster() { return roster_; }
   RequestPacer& pacer() { return pacer_; }
   Proposer& proposer() { return proposer_; }
   Snapshotter& snapshotter() { return snapshotter_; }
@@ -112,6 +116,7 @@ class ClusterCore {
   DataHalf* data_ = nullptr;
   DecisionRing decisions_{"state"};
   Follower follower_;
+  Roster roster_;
   RequestPacer pacer_;
   Proposer proposer_;
   Membership membership_;

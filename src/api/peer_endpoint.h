@@ -1,0 +1,27 @@
+// The endpoint at which a broker takes calls of other brokers. It stands last among its endpoints,
+// and is never shown to a Kafka client.
+//
+// Tested in engine/log/roster_test.cc.
+#pragma once
+
+#include <string_view>
+
+#include "api/catalog.h"
+
+namespace weir::api {
+
+inline constexpr std::string_view kPeerListener = "peer";
+/// The endpoint's protocol is this prefix, followed by the fingerprint of the broker's key.
+inline constexpr std::string_view kPeerProtocol = "weir1:";
+
+inline bool is_peer(const BrokerEndpoint& endpoint) {
+  return endpoint.protocol.starts_with(kPeerProtocol);
+}
+
+/// Returns null if the broker takes no calls.
+inline const BrokerEndpoint* peer_endpoint_of(const BrokerInfo& broker) {
+  return !broker.endpoints.empty() && is_peer(broker.endpoints.back()) ? &broker.endpoints.back()
+                                                                       : nullptr;
+}
+
+}  // namespace weir::api
