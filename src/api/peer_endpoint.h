@@ -4,15 +4,22 @@
 // Tested in engine/log/roster_test.cc.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "api/catalog.h"
+#include "rt/stream.h"
 
 namespace weir::api {
 
-inline constexpr std::string_view kPeerListener = "peer";
+/// No Kafka listener can have this name, so an older broker never takes it for one of those.
+inline constexpr std::string_view kPeerListener = "@peer";
 /// The endpoint's protocol is this prefix, followed by the fingerprint of the broker's key.
 inline constexpr std::string_view kPeerProtocol = "weir1:";
+
+inline BrokerEndpoint peer_endpoint(const rt::Endpoint& at, const std::string& key) {
+  return {std::string(kPeerListener), std::string(kPeerProtocol) + key, at.host, at.port};
+}
 
 inline bool is_peer(const BrokerEndpoint& endpoint) {
   return endpoint.protocol.starts_with(kPeerProtocol);

@@ -30,6 +30,8 @@ struct Address {
   rt::Endpoint at;
   /// The broker proves that it has the key with this fingerprint.
   std::string key;
+  /// Both brokers name a zone, and not the same one. Only metrics depend on it.
+  bool other_zone = false;
 };
 
 /// A directory tells the mesh who the brokers are. It outlives the mesh's `join`.
@@ -59,7 +61,8 @@ class Mesh {
   /// Sends a message and waits for the answer. Messages to one broker are sent in the order in
   /// which `call` and `tell` begin. The link may go on reading `message` after the call has ended.
   /// Errors: precondition (the handler refused, and the message says why), unavailable (the broker
-  /// is unknown, not reachable or silent, or its link is full), timed_out, cancelled (`stop`).
+  /// is unknown, not reachable or silent, or there is no room on the link or in a pool), timed_out,
+  /// cancelled (`stop`).
   virtual rt::Task<Result<SharedBytes>> call(Incarnation to, Kind kind, BytesChain message,
                                              MonoTime deadline) = 0;
   /// Sends a message that gets no answer. It is dropped if it cannot be sent soon.
@@ -67,6 +70,9 @@ class Mesh {
   /// False from the moment that a link to the broker fails until one works again. Calls fail at
   /// once meanwhile, and the mesh tries again in the background. An untried broker is reachable.
   virtual bool reachable(Incarnation broker) const = 0;
+  /// Opens a link to the broker although there is nothing to send, and keeps it for some minutes.
+  /// Returns whether it works now.
+  virtual bool keep_link(Incarnation broker) = 0;
 
   /// Fails the calls under way, briefly goes on sending what is queued, and closes all links.
   virtual void stop() = 0;

@@ -19,7 +19,11 @@ std::optional<peers::Address> Roster::address_of(Incarnation broker) const {
   const state::BrokerState* known = follower_.state().broker(broker);
   const api::BrokerEndpoint* at = known ? api::peer_endpoint_of(known->info) : nullptr;
   if (!at) return std::nullopt;
-  return peers::Address{{at->host, at->port}, at->protocol.substr(api::kPeerProtocol.size())};
+  const state::BrokerState* ours = follower_.state().broker(self());
+  return peers::Address{
+      {at->host, at->port},
+      at->protocol.substr(api::kPeerProtocol.size()),
+      ours && ours->info.zone && known->info.zone && ours->info.zone != known->info.zone};
 }
 
 rt::Task<void> Roster::refresh() {

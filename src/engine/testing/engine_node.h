@@ -6,10 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "api/peer_endpoint.h"
 #include "base/log.h"
 #include "commitlog/commit_log.h"
 #include "engine/cluster_engine.h"
 #include "objstore/object_store.h"
+#include "peers/testing/sim_mesh.h"
 #include "record/builder.h"
 #include "rt/sim/node.h"
 #include "rt/sim/world.h"
@@ -31,6 +33,12 @@ inline Options quick_options(std::string host) {
   return options;
 }
 
+/// An EngineNode with these options has a mesh on the simulated network. It fills in the endpoint.
+inline Options linked(Options options) {
+  options.endpoints.push_back(api::peer_endpoint({}, ""));
+  return options;
+}
+
 /// Prints warnings and errors, so that a failing test says why.
 class LoudLogger final : public Logger {
  public:
@@ -48,6 +56,7 @@ class EngineNode {
   EngineNode(rt::sim::SimNode& node, SharedStores stores, Options options,
              std::size_t cache_bytes = 64u << 20, PeerWatch* peers = nullptr)
       : cache_pool_("cache", cache_bytes),
+        mesh_(make_mesh(node, options)),
         engine_({.loop = node.loop(),
                  .random = node.random(),
                  .store = stores.store,
@@ -56,16 +65,27 @@ class EngineNode {
                  .witness = nullptr,
                  .logger = logger_,
                  .metrics = metrics_,
-                 .peers = peers},
+                 .peers = peers,
+                 .mesh = mesh()},
                 std::move(options)) {}
   ClusterEngine& operator*() { return engine_; }
   ClusterEngine* operator->() { return &engine_; }
   Metrics& metrics() { return metrics_; }
+  /// Returns null unless the options were `linked`.
+  peers::Mesh* mesh() { return mesh_ ? &mesh_->mesh() : nullptr; }
 
  private:
+  std::unique_ptr<peers::testing::SimMesh> make_mesh(rt::sim::SimNode& node, Options& options) {
+    if (options.endpoints.empty() || !api::is_peer(options.endpoints.back())) return nullptr;
+    auto made = std::make_unique<peers::testing::SimMesh>(node, logger_, metrics_);
+    options.endpoints.back() = api::peer_endpoint(made->address().at, made->address().key);
+    return made;
+  }
+
   LoudLogger logger_;
   Metrics metrics_;
   MemoryPool cache_pool_;
+  std::unique_ptr<peers::testing::SimMesh> mesh_;
   ClusterEngine engine_;
 };
 

@@ -65,11 +65,16 @@ class Context {
   /// Errors of both: invalid_argument, naming the source and the remedy.
   static Result<Context> for_server(const Material& material, const ServerRules& rules);
   static Result<Context> for_client(const Material& material, ClientRules rules = {});
+  /// Makes a key and a certificate that signs itself, for either end of TLS 1.3. The other end must
+  /// have a key too, and any is accepted: the caller judges Stream::peer_key_fingerprint.
+  static Result<Context> with_fresh_key();
 
   /// When the first of our own certificates expires; nothing if we have none.
   std::optional<WallMillis> expiry() const { return expiry_; }
   /// Whether all of our own certificates have begun and none has expired.
   bool is_valid_at(WallMillis now) const { return beginning_ <= now && now <= expiry_; }
+  /// A fresh key has a fingerprint of 43 characters: the SHA-256 of its public half, in base64url.
+  const std::string& key_fingerprint() const { return key_fingerprint_; }
 
  private:
   friend class Stream;
@@ -81,6 +86,7 @@ class Context {
   std::shared_ptr<ssl_ctx_st> context_;
   WallMillis beginning_{INT64_MIN};
   std::optional<WallMillis> expiry_;
+  std::string key_fingerprint_;
   bool check_host_name_ = false;
 };
 

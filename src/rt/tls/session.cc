@@ -86,11 +86,16 @@ Task<Result<void>> Session::flush() {
   co_return written;
 }
 
+std::optional<std::byte> Session::first_plaintext_byte() const {
+  const bool is_tls = first_byte_ == kHandshakeRecord || first_byte_ == kAlertRecord;
+  return is_tls ? std::nullopt : first_byte_;
+}
+
 Error Session::failure() {
   std::string reason = take_error();
   if (SSL_is_init_finished(ssl.get()) == 1 && !reason.contains("alert"))
     return {ErrorCode::unavailable, "TLS failed: " + reason};
-  if (first_byte_ != kHandshakeRecord && first_byte_ != kAlertRecord) {
+  if (first_plaintext_byte()) {
     if (SSL_is_server(ssl.get()) != 1)
       return {ErrorCode::configuration,
               "the server answered in plaintext, so this port has no TLS"};

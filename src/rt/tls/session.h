@@ -33,6 +33,8 @@ class Session {
   void expect_output(std::size_t bytes) { output_.reserve(bytes); }
   /// Explains the failure of the last call to OpenSSL. It may leave an alert in the output.
   Error failure();
+  /// Returns the peer's first byte, unless TLS may begin with it.
+  std::optional<std::byte> first_plaintext_byte() const;
 
  private:
   static const BIO_METHOD* method();

@@ -7,6 +7,7 @@
 
 #include "base/narrow.h"
 #include "rt/scope.h"
+#include "rt/tls/fresh_key.h"
 #include "rt/tls/limits.h"
 #include "rt/tls/session.h"
 
@@ -154,6 +155,14 @@ std::optional<std::string> Stream::peer_subject() const {
   char* begin = nullptr;
   const long size = BIO_get_mem_data(text.get(), &begin);
   return size > 0 ? std::string(begin, narrow<std::size_t>(size)) : std::string();
+}
+
+std::string Stream::peer_key_fingerprint() const {
+  return key_fingerprint_of(SSL_get0_peer_certificate(session_->ssl.get()));
+}
+
+std::optional<std::byte> Stream::first_plaintext_byte() const {
+  return session_->first_plaintext_byte();
 }
 
 Task<Result<std::size_t>> Stream::read_some(MutableBytes into) {

@@ -32,6 +32,10 @@ class Stream final : public rt::Stream {
   Task<Result<void>> handshake(MonoTime deadline);
   /// The subject of the peer's verified certificate, spelt as in RFC 2253, if it showed one.
   std::optional<std::string> peer_subject() const;
+  /// Returns the fingerprint of the key that the peer has proved to have, or else "".
+  std::string peer_key_fingerprint() const;
+  /// If the peer did not begin with TLS, its first byte hints at what it is.
+  std::optional<std::byte> first_plaintext_byte() const;
 
   Task<Result<std::size_t>> read_some(MutableBytes into) override;
   Task<Result<void>> write(std::span<const Bytes> parts) override;
