@@ -65,7 +65,7 @@ set_source_files_properties(src/base/version.cc PROPERTIES COMPILE_DEFINITIONS "
 add_library(weir_record_testdata INTERFACE)
 target_compile_definitions(weir_record_testdata INTERFACE "WEIR_RECORD_TESTDATA=\"${CMAKE_SOURCE_DIR}/src/record/testdata\"")
 set(WEIR_TEST_EXTRA_record weir_record_testdata)
-set(WEIR_TEST_EXTRA_broker_handlers weir_record_testdata)
+set(WEIR_TEST_EXTRA_broker_handlers weir_record_testdata gtest)
 
 # Where the tests of src/state find the recorded logs and formats.
 add_library(weir_state_golden INTERFACE)

@@ -24,12 +24,14 @@ AclRecords acls(std::int64_t count) {
   return records;
 }
 
+/// The second argument shifts the asking team: with 1, it asks for the topic of another.
 void decide(benchmark::State& state) {
   AclIndex index;
   index.update(acls(state.range(0)));
   std::vector<std::pair<std::string, std::string>> asked;
   asked.reserve(1'000);
-  for (std::int64_t n = 0; n < 7'000; n += 7) asked.emplace_back(team(n), topic(n));
+  for (std::int64_t n = 0; n < 7'000; n += 7)
+    asked.emplace_back(team(n + state.range(1)), topic(n));
   std::size_t next = 0;
   for ([[maybe_unused]] auto round : state) {
     const auto& [principal, name] = asked[next++ % asked.size()];
@@ -37,7 +39,7 @@ void decide(benchmark::State& state) {
         index.decide({principal, "10.0.0.1", Operation::write, Resource::topic(name)}));
   }
 }
-BENCHMARK(decide)->Arg(10'000)->Arg(100'000);
+BENCHMARK(decide)->ArgsProduct({{10'000, 100'000}, {0, 1}});
 
 void follow_one_change(benchmark::State& state) {
   AclRecords records = acls(state.range(0));

@@ -1,5 +1,6 @@
 #include "auth/acl_index.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "auth/address.h"
@@ -22,22 +23,44 @@ bool fits(const Acl& acl, const Question& question) {
   return acl.host.contains(':') && canonical_address(acl.host) == canonical_address(question.host);
 }
 
-/// Calls `visit` with each ACL of the table that fits the question.
+/// Calls `visit` with the ACLs of the asking principal, and with those of everybody.
 template <class ByPrincipal, class Visit>
-void visit_fitting(const ByPrincipal& table, const Question& question, Visit visit) {
-  for (const std::string_view principal : {question.principal, kEveryPrincipal}) {
-    const auto at = table.find(principal);
-    if (at == table.end()) continue;
-    for (const Acl* acl : at->second)
-      if (fits(*acl, question)) visit(*acl);
+void visit_own(const ByPrincipal& table, const Question& question, Visit visit) {
+  for (const std::string_view principal : {question.principal, kEveryPrincipal})
+    if (const auto at = table.find(principal); at != table.end()) visit(at->second);
+}
+
+/// Calls `visit` with each set of ACLs that bears on the name, until it returns false.
+template <class ByName, class Visit>
+void visit_bearing(const ByName& names, std::string_view name, Pattern pattern, Visit visit) {
+  const auto literal = [&](std::string_view key) {
+    const auto at = names.literal.find(key);
+    return at == names.literal.end() || visit(at->second);
+  };
+  if ((pattern == Pattern::literal && !literal(name)) || !literal(kWildcard)) return;
+  // The last key that does not sort behind the name begins with all keys that are its prefixes.
+  for (;;) {
+    auto at = names.prefixed.upper_bound(name);
+    if (at == names.prefixed.begin()) return;
+    const auto& [key, acls] = *--at;
+    name = {name.begin(), std::ranges::mismatch(name, key).in1};
+    if (name.size() < key.size()) continue;
+    if (!visit(acls) || name.empty()) return;
+    name.remove_suffix(1);
   }
 }
 
-template <class ByPrincipal>
-void erase_from(ByPrincipal& table, const Acl& acl) {
-  const auto at = table.find(acl.principal);
-  at->second.erase(&acl);
-  if (at->second.empty()) table.erase(at);
+template <class ByName>
+void erase_from(ByName& names, const Acl& acl) {
+  const auto erase = [&](auto& table) {
+    const auto at = table.find(acl.name);
+    at->second.erase(&acl);
+    if (at->second.empty()) table.erase(at);
+  };
+  if (acl.pattern == Pattern::prefixed)
+    erase(names.prefixed);
+  else
+    erase(names.literal);
 }
 
 }  // namespace
@@ -62,20 +85,15 @@ void AclIndex::update(const AclRecords& records) {
 void AclIndex::add(const Acl& acl) {
   OfType& of = types_.at(std::to_underlying(acl.type));
   const bool prefixed = acl.pattern == Pattern::prefixed;
-  (prefixed ? of.prefixed : of.literal)[acl.name][acl.principal].insert(&acl);
-  if (prefixed) ++of.prefix_lengths[acl.name.size()];
-  of.all[acl.principal].insert(&acl);
+  for (ByName* names : {&of.of_principal[acl.principal], &of.all})
+    (prefixed ? names->prefixed[acl.name] : names->literal[acl.name]).insert(&acl);
 }
 
 void AclIndex::remove(const Acl& acl) {
   OfType& of = types_.at(std::to_underlying(acl.type));
-  const bool prefixed = acl.pattern == Pattern::prefixed;
-  ByText<ByPrincipal>& names = prefixed ? of.prefixed : of.literal;
-  const auto name = names.find(acl.name);
-  erase_from(name->second, acl);
-  if (name->second.empty()) names.erase(name);
-  if (prefixed && --of.prefix_lengths[acl.name.size()] == 0)
-    of.prefix_lengths.erase(acl.name.size());
+  const auto own = of.of_principal.find(acl.principal);
+  erase_from(own->second, acl);
+  if (own->second.literal.empty() && own->second.prefixed.empty()) of.of_principal.erase(own);
   erase_from(of.all, acl);
 }
 
@@ -88,20 +106,20 @@ Answer AclIndex::decide_for(const Question& question, std::string_view name,
                             Pattern pattern) const {
   const OfType& of = types_.at(std::to_underlying(question.resource.type));
   Answer answer;
-  const auto consult = [&](const ByText<ByPrincipal>& names, std::string_view key) {
-    const auto at = names.find(key);
-    if (at == names.end()) return;
-    answer.resource_has_acls = true;
-    visit_fitting(at->second, question, [&](const Acl& acl) {
-      if (answer.by == nullptr || acl.permission == Permission::deny) answer.by = &acl;
+  visit_own(of.of_principal, question, [&](const ByName& names) {
+    visit_bearing(names, name, pattern, [&](const std::set<const Acl*>& acls) {
+      answer.resource_has_acls = true;
+      for (const Acl* acl : acls)
+        if (fits(*acl, question) && (answer.by == nullptr || acl->permission == Permission::deny))
+          answer.by = acl;
+      return true;
     });
-  };
-  if (pattern == Pattern::literal) consult(of.literal, name);
-  consult(of.literal, kWildcard);
-  for (const auto& [length, count] : of.prefix_lengths) {
-    if (length > name.size()) break;
-    consult(of.prefixed, name.substr(0, length));
-  }
+  });
+  if (answer.resource_has_acls) return answer;
+  visit_bearing(of.all, name, pattern, [&](const std::set<const Acl*>&) {
+    answer.resource_has_acls = true;
+    return false;
+  });
   return answer;
 }
 
@@ -110,9 +128,16 @@ Answer AclIndex::decide_for_any(const Question& question) const {
   Answer answer = decide_for(question, "", Pattern::prefixed);
   if (answer.by != nullptr) return answer;
   const OfType& of = types_.at(std::to_underlying(question.resource.type));
-  visit_fitting(of.all, question, [&](const Acl& acl) {
-    if (answer.by == nullptr && decide_for(question, acl.name, acl.pattern).allowed())
-      answer.by = &acl;
+  const auto search = [&](const auto& table) {
+    for (const auto& [name, acls] : table)
+      for (const Acl* acl : acls)
+        if (answer.by == nullptr && fits(*acl, question) &&
+            decide_for(question, name, acl->pattern).allowed())
+          answer.by = acl;
+  };
+  visit_own(of.of_principal, question, [&](const ByName& names) {
+    search(names.literal);
+    search(names.prefixed);
   });
   return answer;
 }

@@ -1,4 +1,4 @@
-// AclIndex: all ACLs, arranged so that a decision costs a few hash look-ups however many there are.
+// AclIndex: all ACLs, arranged so that a decision looks only at those of the asking principal.
 //
 // The rules are Kafka's. One DENY that fits denies; otherwise one ALLOW allows. To allow reading,
 // writing, deleting or altering also allows describing, and to allow altering configs also allows
@@ -48,14 +48,14 @@ class AclIndex {
   };
   template <class Value>
   using ByText = std::unordered_map<std::string, Value, TextHash, std::equal_to<>>;
-  using ByPrincipal = ByText<std::set<const Acl*>>;
 
+  struct ByName {
+    ByText<std::set<const Acl*>> literal;
+    std::map<std::string, std::set<const Acl*>, std::less<>> prefixed;
+  };
   struct OfType {
-    ByText<ByPrincipal> literal;
-    ByText<ByPrincipal> prefixed;
-    /// Counts the prefixed ACLs by the length of their name.
-    std::map<std::size_t, std::size_t> prefix_lengths;
-    ByPrincipal all;
+    ByText<ByName> of_principal;
+    ByName all;
   };
 
   void add(const Acl& acl);

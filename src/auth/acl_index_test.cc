@@ -70,15 +70,18 @@ TEST(AclIndex, agrees_with_a_look_at_every_acl_while_they_come_and_go) {
   AclRecords records;
   AclIndex index;
   for (int step = 0; step < 2'000; ++step) {
-    const Acl acl{ResourceType::topic,           one_of({literal, prefixed}),
-                  one_of({"a", "ab", "b", "*"}), one_of({"User:a", "User:b", "User:*"}),
-                  one_of({"*", "h", "i"}),       one_of({read, write, all}),
+    const Acl acl{ResourceType::topic,
+                  one_of({literal, prefixed}),
+                  one_of({"a", "aa", "ab", "aba", "abc", "b", "*"}),
+                  one_of({"User:a", "User:b", "User:*"}),
+                  one_of({"*", "h", "i"}),
+                  one_of({read, write, all}),
                   one_of({allow, allow, deny})};
     records[key_of(acl)];
     while (records.size() > random() % 30)
       records.erase(std::next(records.begin(), random() % records.size()));
     index.update(records);
-    const std::string_view name = one_of({"a", "ab", "abc", "b", "c"});
+    const std::string_view name = one_of({"a", "ab", "abb", "abc", "abcd", "ac", "b", "c"});
     const std::vector<Acl> bearing = find_acls(records, {.pattern = 2, .name = name});
     std::set<Permission> said;
     for (const Acl& each : bearing)

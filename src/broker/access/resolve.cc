@@ -30,6 +30,16 @@ Lookup TopicView::find(TopicKey key, std::optional<std::int32_t> partition) cons
     if (denied != KafkaError::none)
       return {.finding = Finding::forbidden, .error = denied, .message = kForbiddenText};
   }
+  return find_in(topic, has_name, partition);
+}
+
+Lookup TopicView::find_again(TopicId id, std::int32_t partition) const {
+  const api::TopicInfo* topic = catalog().topic(id);
+  return find_in(topic, topic != nullptr, partition);
+}
+
+Lookup TopicView::find_in(const api::TopicInfo* topic, bool has_name,
+                          std::optional<std::int32_t> partition) const {
   const bool proved = barrier_ && barrier_->has_value();
   if (must_be_fresh_ && !proved) return unproved();
   if (topic && !partition) return {.topic = topic};

@@ -53,6 +53,8 @@ class TopicView {
   TopicView(const Access& access, TopicRight right) : access_(access), right_(right) {}
 
   Lookup find(TopicKey key, std::optional<std::int32_t> partition = std::nullopt) const;
+  /// Does not check the right again, so `find` must have found the topic for this request.
+  Lookup find_again(TopicId id, std::int32_t partition) const;
   /// Visits the allowed topics in name order, beginning at `from`, until `visitor` returns false.
   void visit(std::string_view from,
              const std::function<bool(const api::TopicInfo&)>& visitor) const;
@@ -77,6 +79,8 @@ class TopicView {
   friend rt::Task<TopicView> resolve_fresh(Access access, Names names, TopicRight right);
 
   const api::Catalog& catalog() const { return access_.broker().catalog(); }
+  Lookup find_in(const api::TopicInfo* topic, bool has_name,
+                 std::optional<std::int32_t> partition) const;
   Lookup unproved() const;
 
   Access access_;

@@ -84,18 +84,24 @@ void check_transactional_id(const Access& access, const Request& request,
 /// Finds the partition of each good part, or refuses it. Returns false if that takes a barrier.
 bool locate_all(const TopicView& topics, const Request& request, std::int16_t version,
                 std::vector<ProducePart>& parts) {
+  const ProducePart* located = nullptr;
   for (ProducePart& part : parts) {
     if (!part.good()) continue;
     const auto& asked = request.topic_data[part.topic];
     const TopicKey key = version >= 13 ? TopicKey(asked.topic_id) : TopicKey(asked.name);
-    const Lookup found = topics.find(key, asked.partition_data[part.partition].index);
+    const std::int32_t index = asked.partition_data[part.partition].index;
+    const Lookup found = located != nullptr && located->topic == part.topic
+                             ? topics.find_again(located->item.at.topic, index)
+                             : topics.find(key, index);
     if (found.finding == Finding::needs_barrier) return false;
-    if (found)
+    if (found) {
       part.item.at = found.at;
-    else if (found.finding == Finding::unknown)
+      located = &part;
+    } else if (found.finding == Finding::unknown) {
       part.refuse(found.error, "this broker knows no such partition.");
-    else
+    } else {
       part.refuse(found.error, found.message);
+    }
   }
   return true;
 }

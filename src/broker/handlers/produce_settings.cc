@@ -94,8 +94,7 @@ rt::Task<void> apply_topic_configs(Broker& broker, const rt::Turnstile::Ticket& 
   for (ProducePart& part : parts) {
     // Twice at most: before the barrier and after it.
     while (part.good()) {
-      const Lookup found = topics.find(part.item.at.topic, part.item.at.partition.value);
-      if (found.finding == Finding::forbidden) part.refuse(found.error, found.message);
+      const Lookup found = topics.find_again(part.item.at.topic, part.item.at.partition.value);
       // If the topic was deleted a moment ago, the engine will say so.
       if (!found) break;
       const api::TopicSettings settings = broker.settings_of(*found.topic);

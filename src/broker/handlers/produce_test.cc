@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "broker/access/authorizer.h"
 #include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
 #include "broker/limits.h"
@@ -80,6 +81,26 @@ TEST_F(Produce, one_request_with_many_partitions_is_one_commit_and_one_bad_one_f
   EXPECT_EQ(rows[2].error_code, 0);
   EXPECT_EQ(rows[3].error_code, code(KafkaError::unknown_topic_or_partition));
   EXPECT_EQ(rig.engine.produce_calls, 1);
+}
+
+TEST(ProduceRights, are_checked_once_for_each_topic_and_do_not_pass_to_the_next) {
+  struct OnlyOpen final : Authorizer {
+    bool allows(const RequestContext&, Operation, Resource resource) const override {
+      asked.emplace_back(resource.name.value_or(""));
+      return resource.name == "open";
+    }
+    mutable std::vector<std::string> asked;
+  } rights;
+  Rig rig{handler_table(), {.authorizer = &rights}};
+  rig.engine.state.add_topic("open", 3);
+  rig.engine.state.add_topic("shut", 1);
+  Request request = request_of("open", {{0, make_batch()}, {1, make_batch()}, {2, make_batch()}});
+  request.topic_data.push_back(request_of("shut", {{0, make_batch()}}).topic_data[0]);
+  const Response response = rig.connect().call<Response>(request, 9);
+  EXPECT_EQ(response.responses.at(1).partition_responses.at(0).error_code,
+            code(KafkaError::topic_authorization_failed));
+  EXPECT_EQ(rig.engine.appended.size(), 3u);
+  EXPECT_EQ(rights.asked, (std::vector<std::string>{"open", "shut"}));
 }
 
 TEST_F(Produce, acks_one_and_all_are_alike_and_others_are_invalid) {
