@@ -3,6 +3,7 @@ import base64
 import functools
 import http.server
 import json
+import ssl
 import struct
 import subprocess
 import threading
@@ -11,9 +12,11 @@ import time
 from harness import installs
 from harness.broker import BAD_LOG, free_port
 from harness.case import BrokerCase
+from harness.certificates import Authority
 from harness.kcat import Kcat, KcatError
 from harness.process import SECONDS_MAX, Process
 from harness.raw import Connection, text
+from harness.stores import DirectoryStore, store_of
 
 SASL_HANDSHAKE, SASL_AUTHENTICATE, ALTER_CREDENTIALS = 17, 36, 51
 # SASLprep would change this password, and librdkafka sends it as it is.
@@ -23,11 +26,12 @@ PASSWORD = "cafe\u0301,=\u2168"
 class SignInCase(BrokerCase):
     needs = (installs.kcat,)
 
-    def launch(self, *options, **environment):
+    def launch(self, *options, store=None, **environment):
         """A broker whose `sasl` is the address of a second listener."""
         address = f"127.0.0.1:{free_port()}"
-        broker = Process(self, f"file://{self.fleet.work}/store", "--listen", f"sasl_plaintext://{address}", *options,
-                         environment=environment)
+        store = store or store_of(self.fleet.work, "store")
+        broker = Process(self, store.url, "--listen", f"sasl_plaintext://{address}", *store.options, *options,
+                         environment=store.environment | environment)
         broker.sasl = address
         return broker
 
@@ -43,12 +47,16 @@ class SignInCase(BrokerCase):
         return Kcat().run("-b", broker.sasl, "-X", "security.protocol=SASL_PLAINTEXT", "-X", f"sasl.mechanism={mechanism}",
                           "-X", "sasl.username=admin", "-X", f"sasl.password={password}", *words, data=data)
 
-    def offer(self, broker, mechanism, token):
-        """A new connection, and the error code with which its one token was answered."""
+    def send_token(self, broker, mechanism, token):
         connection = self.enterContext(Connection(broker.sasl))
         connection.post(SASL_HANDSHAKE, 1, text(mechanism))
         self.assertEqual(connection.answer()[:2], b"\0\0")
         connection.post(SASL_AUTHENTICATE, 1, struct.pack(">i", len(token.encode())) + token.encode())
+        return connection
+
+    def offer(self, broker, mechanism, token):
+        """A new connection, and the error code with which its one token was answered."""
+        connection = self.send_token(broker, mechanism, token)
         return connection, struct.unpack_from(">h", connection.answer())[0]
 
 
@@ -86,11 +94,12 @@ class Passwords(SignInCase):
         self.assertRegex(self.start().log(), "nobody_can_sign_in listener=SASL_PLAINTEXT .*WEIR_ADMIN_PASSWORD")
 
     def test_a_jaas_list_of_users_is_refused_before_the_store_is_touched(self):
-        broker = self.launch("--set", 'sasl.jaas.config=PlainLoginModule required user_al="hunter2";')
+        store = DirectoryStore(self.fleet.work / "store")
+        broker = self.launch("--set", 'sasl.jaas.config=PlainLoginModule required user_al="hunter2";', store=store)
         self.assertEqual(broker.child.wait(SECONDS_MAX), 2)
         self.assertIn("weir user create al", broker.log())
         self.assertNotIn("hunter2", broker.log())
-        self.assertFalse((self.fleet.work / "store").exists())
+        self.assertEqual(list(store.path.iterdir()), [])
 
 
 def base64url(data):
@@ -118,10 +127,13 @@ class OAuth(SignInCase):
         signed = ".".join(base64url(json.dumps(part).encode()) for part in parts)
         return f"n,,\1auth=Bearer {signed}.{base64url(openssl('dgst', '-sha256', '-sign', key, data=signed.encode()))}\1\1"
 
-    def follows_a_rotation(self, url):
+    def start_with_keys_at(self, url, **environment):
+        return self.start("--set", f"sasl.oauthbearer.jwks.endpoint.url={url}", "--set", "sasl.oauthbearer.expected.issuer=me",
+                          "--set", "sasl.oauthbearer.expected.audience=weir", no_proxy="127.0.0.1", **environment)
+
+    def follows_a_rotation(self, url, **environment):
         old = self.publish("old")
-        broker = self.start("--set", f"sasl.oauthbearer.jwks.endpoint.url={url}", "--set", "sasl.oauthbearer.expected.issuer=me",
-                            "--set", "sasl.oauthbearer.expected.audience=weir", no_proxy="127.0.0.1")
+        broker = self.start_with_keys_at(url, **environment)
         self.assertEqual(self.offer(broker, "OAUTHBEARER", old)[1], 0)
         self.assertEqual(self.offer(broker, "OAUTHBEARER", self.publish("new"))[1], 0)
         self.end(broker)
@@ -129,9 +141,28 @@ class OAuth(SignInCase):
     def test_keys_come_from_a_file(self):
         self.follows_a_rotation(f"file://{self.fleet.work}/keys.json")
 
-    def test_keys_come_from_a_web_server(self):
+    def serve_keys(self, authority=None):
+        """Returns their URL, which is one of https if an authority is there to sign a certificate."""
         files = functools.partial(QuietFiles, directory=self.fleet.work)
         server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), files))
+        if authority:
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            tls.load_cert_chain(*authority.issue("issuer"))
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.shutdown)
-        self.follows_a_rotation(f"http://127.0.0.1:{server.server_port}/keys.json")
+        return f"{'https' if authority else 'http'}://127.0.0.1:{server.server_port}/keys.json"
+
+    def test_keys_come_from_a_web_server(self):
+        self.follows_a_rotation(self.serve_keys())
+
+    def test_keys_come_over_https(self):
+        authority = Authority(self.fleet.work)
+        self.follows_a_rotation(self.serve_keys(authority), SSL_CERT_FILE=str(authority.pem))
+
+    def test_keys_of_a_server_with_a_foreign_certificate_let_nobody_in(self):
+        token = self.publish("key")
+        url = self.serve_keys(Authority(self.fleet.work, "foreign"))
+        broker = self.start_with_keys_at(url, SSL_CERT_FILE=str(Authority(self.fleet.work).pem))
+        self.assertTrue(self.send_token(broker, "OAUTHBEARER", token).closed_by_peer())
+        self.assertRegex(broker.log(), "jwks_unavailable .*not trusted.*SSL_CERT_FILE")

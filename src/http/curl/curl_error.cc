@@ -45,7 +45,8 @@ std::string_view advice(CURLcode code) {
     case CURLE_COULDNT_RESOLVE_PROXY: return "check the proxy's name";
     case CURLE_COULDNT_CONNECT: return "check host, port and firewall";
     case CURLE_PEER_FAILED_VERIFICATION:
-      return "the server's certificate is not trusted; name its authority with the option ca_file";
+      return "the server's certificate is not trusted; name its authority with the option ca_file "
+             "of a store, or with SSL_CERT_FILE for an issuer of tokens";
     case CURLE_SSL_CACERT_BADFILE: return "check the file of trusted authorities";
     case CURLE_SSL_CONNECT_ERROR: return "check that the port speaks TLS (https) and not http";
     default: return "";
