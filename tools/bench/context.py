@@ -13,7 +13,7 @@ import accounting
 import javaclient
 
 RUN_SECONDS_MAX = 900
-COMMITTER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "rawcommit.py")
+HERE = os.path.dirname(os.path.abspath(__file__))
 
 
 class Context:
@@ -64,13 +64,17 @@ class Context:
     def perf(self, what, *names, **options):
         return self.finish(self.start(what, *names, **options))
 
-    def commits(self, topic, **options):
-        """What the raw client of committed offsets printed."""
-        words = [sys.executable, COMMITTER, "--bootstrap", self.server.bootstrap, "--topic", topic]
+    def script(self, name: str, **options: object) -> subprocess.Popen[str]:
+        """Starts one of the raw clients in this folder."""
+        words = [sys.executable, os.path.join(HERE, name)]
         for option, value in options.items():
             words += ["--" + option.replace("_", "-"), str(value)]
-        return self.finish(subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                            stderr=subprocess.PIPE, text=True, preexec_fn=self.pin()))
+        return subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                text=True, preexec_fn=self.pin())
+
+    def commits(self, topic, **options):
+        """What the raw client of committed offsets printed."""
+        return self.finish(self.script("rawcommit.py", bootstrap=self.server.bootstrap, topic=topic, **options))
 
     def measured(self, run, warmed_bytes=0):
         """`run` gives what `weir perf` printed; adds what broker and client used."""

@@ -44,6 +44,8 @@ METRICS = {
     "exec_to_metadata_ms": ("exec to Metadata ms", "{:.0f}"),
     "idle_rss_mib": ("idle RSS MiB", "{:.0f}"),
     "kib_per_connection": ("KiB per connection", "{:.1f}"),
+    "failed_sign_ins_per_s": ("failed sign-ins/s", "{:.0f}"),
+    "p99_by_alone": ("p99 / without them", "{:.2f}"),
     "sign_ins_per_core": ("sign-ins/s per broker core", "{:.0f}"),
 }
 NO_RATIO = ("client_cores", "store_requests_per_gib", "store_usd_per_gib", "store_cpu_s_per_gib")

@@ -4,12 +4,14 @@ Rows end with the name of their client: `raw` = pre-encoded batches, `rec` = rec
 `weir perf`; `java` = Kafka's own. A row of weir alone has no counterpart in Kafka.
 """
 import collections
+import os
 import time
 
 import accounting
 import rawsignin
 import storerows
 import targets
+from context import Context
 
 IDLE_SECONDS = 5
 COMMIT_SECONDS = 5
@@ -17,6 +19,7 @@ LATENCY_SECONDS = 10
 IDLE_CONNECTIONS = 10_000
 NEW_CONNECTIONS_PER_S = 1_000
 SIGN_INS = 5_000
+GUESSES_PER_S = 10_000
 
 
 def warm_up(context):
@@ -165,6 +168,22 @@ def sign_ins(context):
     return {"sign_ins_per_core": SIGN_INS / (context.server.cpu_seconds() - before)}
 
 
+def failed_sign_ins(context: Context) -> dict[str, float]:
+    """Latency of a steady 1 MB/s while wrong passwords arrive, over that of the same without. The broker counts them."""
+    context.client_cpus = set(range(1, os.cpu_count() or 1))
+    topic = context.topic(16)
+    load = {"rate": "1MB", "linger": "1ms", "duration": f"{LATENCY_SECONDS}s"}
+    alone = context.perf("produce", topic, **load)["latency_ms"]["p99"]
+    guesser = context.script("rawguesses.py", port=context.server.sasl_address.rpartition(":")[2], rate=GUESSES_PER_S,
+                             seconds=LATENCY_SECONDS + 2)
+    time.sleep(1)
+    before, begun = context.server.failed_sign_ins(), time.perf_counter()
+    beside = context.measured(lambda: context.perf("produce", topic, **load))
+    rate = (context.server.failed_sign_ins() - before) / (time.perf_counter() - begun)
+    context.finish(guesser)
+    return {**beside, "p99_alone_ms": alone, "p99_by_alone": beside["p99_ms"] / alone, "failed_sign_ins_per_s": rate}
+
+
 SPEED = ("mb_per_s", "cpu_s_per_gib", "peak_rss_mib", "client_cores", "written_per_byte", "store_requests_per_gib",
          "store_usd_per_gib")
 LATENCY = ("p50_ms", "p99_ms", "cpu_s_per_gib", "broker_cores")
@@ -199,6 +218,9 @@ ROWS = {
     "s-consume": Row(d_raw, "as d-raw, over TLS", SPEED, pins=True, tls=True),
     "s-sign-in": Row(sign_ins, "a known user signs in with SCRAM on new connections", ("sign_ins_per_core",),
                      alone={"sasl": True}),
+    "s-refused": Row(failed_sign_ins, f"{GUESSES_PER_S:,} wrong passwords a second beside 1 MB/s, a core for each side",
+                     ("failed_sign_ins_per_s", "p99_ms", "p99_alone_ms", "p99_by_alone", "broker_cores"),
+                     alone={"sasl": True, "cpus": {0}}),
     "h-mem": Row(h_memory, "a, d and f with --memory 256MiB", ("peak_rss_mib",), alone={"memory": "256MiB"}),
     "j-s3": Row(storerows.j_s3, "50 MB/s to versitygw behind the latency of S3",
                 ("p50_ms", "model_p50_ms", "p50_by_model", "p99_ms", "model_p99_ms", "p99_by_model", "mb_per_s",

@@ -198,6 +198,9 @@ class Weir(Server):
         return {"store_requests": accounting.sum_of(values, "weir_store_requests_total"),
                 "store_usd": accounting.sum_of(values, "weir_store_price_nanodollars_total") / 1e9}
 
+    def failed_sign_ins(self) -> float:
+        return accounting.sum_of(accounting.metrics(self.admin), "weir_sign_in_failures_total")
+
     def flushed_bytes(self):
         """Of record batches, as they were produced."""
         return accounting.sum_of(accounting.metrics(self.admin), "weir_flush_bytes_total")

@@ -25,6 +25,7 @@ TARGETS = {
     "s-produce/pin": [("mb_per_s", "at least", 1.5)],
     "s-consume/pin": [("mb_per_s", "at least", 1.5)],
     "s-sign-in": [("sign_ins_per_core", "above", 1000)],
+    "s-refused": [("failed_sign_ins_per_s", "above", 9_900), ("p99_by_alone", "below", 1.5)],
     "j-s3": [("p50_by_model", "below", 1.3), ("p99_by_model", "below", 1.3), ("mb_per_s", "above", 49.5),
              ("driver_cpu_s_per_gib", "below", 0.5)],
     "k-many": [("records_per_s", "above", 990), ("read_share", "above", 1), ("p99_ms", "below", 1000),
