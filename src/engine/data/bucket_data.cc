@@ -23,6 +23,7 @@ BucketData::BucketData(ClusterCore& core, Parts parts)
                .workers = parts.workers,
                .log = parts.log,
                .follower = core.follower(),
+               .roster = core.roster(),
                .cache = cache_,
                .logger = parts.logger,
                .metrics = parts.metrics}),
@@ -68,6 +69,7 @@ rt::Task<void> BucketData::join() {
 
 void BucketData::after_fold(const state::EntryView& entry,
                             const state::ChangedPartitions& changed) {
+  reader_.on_folded(entry);
   maintenance_.on_folded(entry);
   wake_waiting_for(changed);
 }

@@ -13,8 +13,8 @@ Cache::Cache(MemoryPool& pool, Metrics& metrics)
                                  "Regions that left the cache for lack of room")) {}
 
 Cache::~Cache() {
-  for (const List* queue : {&tail_, &catch_up_})
-    for (const Region& region : *queue) pool_.release(held_for(region));
+  for (const Queue* queue : {&tail_, &catch_up_, &zone_})
+    for (const Region& region : queue->regions) pool_.release(held_for(region));
 }
 
 void Cache::insert(const RegionKey& key, BytesChain region, Age age) {
@@ -25,11 +25,12 @@ void Cache::insert(const RegionKey& key, BytesChain region, Age age) {
   for (const SharedBytes& part : region.parts()) part.move_to(pool_);
   auto found = regions_.find(key);
   if (found != regions_.end()) remove(found->second);
-  List& queue = queue_of(age);
-  queue.push_front({key, std::move(region), age});
-  pool_.reserve_above_limit(held_for(queue.front()));
-  bytes_of(age) += bytes_with(queue.front());
-  regions_.emplace(key, queue.begin());
+  Queue& queue = queue_of(age);
+  queue.regions.push_front({key, std::move(region), age});
+  pool_.reserve_above_limit(held_for(queue.regions.front()));
+  queue.bytes += bytes_with(queue.regions.front());
+  regions_.emplace(key, queue.regions.begin());
+  while (zone_.bytes > zone_share()) evict_oldest(zone_);
   evict_to_budget(1);
 }
 
@@ -52,9 +53,12 @@ void Cache::evict_to_budget(std::size_t regions_kept) {
   // A region may share its buffer with others (one request, many partitions), so evicting one may
   // free nothing yet.
   while (pool_.used() > pool_.bytes_max() && regions_.size() > regions_kept) {
-    bool from_catch_up =
-        tail_.empty() || (catch_up_.size() > 1 && catch_up_bytes_ > catch_up_share());
-    evict_oldest(from_catch_up ? catch_up_ : tail_);
+    if (catch_up_.regions.size() > 1 && catch_up_.bytes > catch_up_share())
+      evict_oldest(catch_up_);
+    else if (zone_gives_way())
+      evict_oldest(zone_);
+    else
+      evict_oldest(tail_.regions.empty() ? catch_up_ : tail_);
   }
 }
 
@@ -62,12 +66,18 @@ bool Cache::evict_for(std::size_t bytes, Tail tail) {
   const std::size_t budget = pool_.bytes_max();
   // Readers of the tail always hold a little, so an empty pool might never come.
   const std::size_t needed = std::min(bytes, budget - budget / 8);
-  const std::size_t tail_kept = tail == Tail::spared ? budget / 4 : 0;
+  const std::size_t tail_kept = tail == Tail::spared ? budget / kTailShare : 0;
   while (pool_.used() + needed > budget) {
-    const bool tail_gives = tail_bytes_ > tail_kept;
-    const bool above_share = catch_up_bytes_ + room_bytes_ > catch_up_share();
-    if (catch_up_.empty() && !tail_gives) return false;
-    evict_oldest(!catch_up_.empty() && (above_share || !tail_gives) ? catch_up_ : tail_);
+    const bool tail_gives = tail_.bytes > tail_kept;
+    const bool above_share = catch_up_.bytes + room_bytes_ > catch_up_share();
+    if (!catch_up_.regions.empty() && (above_share || (!tail_gives && !zone_gives_way())))
+      evict_oldest(catch_up_);
+    else if (zone_gives_way())
+      evict_oldest(zone_);
+    else if (tail_gives)
+      evict_oldest(tail_);
+    else
+      return false;
   }
   return true;
 }
@@ -95,16 +105,21 @@ void Cache::Room::give_back() {
   cache_->pool_.release(std::exchange(bytes_, 0));
 }
 
-void Cache::evict_oldest(List& queue) {
+Cache::Queue& Cache::queue_of(Age age) {
+  if (age == Age::zone) return zone_;
+  return age == Age::tail ? tail_ : catch_up_;
+}
+
+void Cache::evict_oldest(Queue& queue) {
   evictions_.add();
-  remove(std::prev(queue.end()));
+  remove(std::prev(queue.regions.end()));
 }
 
 void Cache::remove(List::iterator region) {
-  bytes_of(region->age) -= bytes_with(*region);
+  queue_of(region->age).bytes -= bytes_with(*region);
   pool_.release(held_for(*region));
   regions_.erase(region->key);
-  queue_of(region->age).erase(region);
+  queue_of(region->age).regions.erase(region);
 }
 
 }  // namespace weir::engine

@@ -2,12 +2,14 @@
 //
 // A region is what one span covers. It enters right after its commit (the memory is the producer's
 // network buffer) or after a load from the store, is stamped once with base offset and leader
-// epoch, and is sent from here by reference. One budget in bytes, two queues, first in first out:
-// the *tail*, which caught-up consumers read a moment after it was written, and what *catch-up*
-// readers loaded, which is sent once and rarely needed again. When room is short, the catch-up
-// queue gives way as long as it holds more than its share, so that a replay does not push the tail
-// out, and has room enough to read ahead of itself. What it takes to hold a region counts too: of
-// regions that are one small record each it is more than the record.
+// epoch, and is sent from here by reference. One budget in bytes, three queues, first in first out:
+// the *tail*, which caught-up consumers read a moment after it was written, what *catch-up* readers
+// loaded, which is sent once and rarely needed again, and whole objects, as they are stored, for
+// the *zone*. These never take more than a quarter, and leave before the tail's last quarter does.
+// When room is short, the catch-up queue gives way as long as it holds more than its share, so that
+// a replay does not push the tail out, and has room enough to read ahead of itself. What it takes
+// to hold a region counts too: of regions that are one small record each it is more than the
+// record.
 //
 // The pool counts a region until its last slice is gone, so also while only an unsent answer holds
 // it, and a load takes its `Room` of the same pool before it begins. Nothing enters a pool that
@@ -38,7 +40,7 @@ class Cache {
   static constexpr std::size_t kRegionBytes = 176;
   static constexpr std::size_t kPartBytes = 64;
 
-  enum class Age : unsigned char { tail, catch_up };
+  enum class Age : unsigned char { tail, catch_up, zone };
   /// Adds a stamped region, replacing one of the same name; moves its memory into the cache's pool.
   /// A new region of the tail is left out while readers hold more than the budget.
   void insert(const RegionKey& key, BytesChain region, Age age);
@@ -49,6 +51,8 @@ class Cache {
   std::size_t regions() const { return regions_.size(); }
   /// Bytes that catch-up readers may hold while the tail wants room.
   std::size_t catch_up_share() const { return pool_.bytes_max() / kCatchUpShare; }
+  /// Bytes that the objects held for the zone take at most.
+  std::size_t zone_share() const { return pool_.bytes_max() / kZoneShare; }
   std::size_t bytes_max() const { return pool_.bytes_max(); }
 
   /// Whether making room leaves the tail a quarter of the budget.
@@ -77,12 +81,18 @@ class Cache {
 
  private:
   static constexpr std::size_t kCatchUpShare = 4;
+  static constexpr std::size_t kZoneShare = 4;
+  static constexpr std::size_t kTailShare = 4;
   struct Region {
     RegionKey key;
     BytesChain bytes;
     Age age;
   };
   using List = std::list<Region>;
+  struct Queue {
+    List regions;  // newest first
+    std::size_t bytes = 0;
+  };
   static std::size_t held_for(const Region& region) {
     return kRegionBytes + kPartBytes * region.bytes.parts().size();
   }
@@ -92,15 +102,16 @@ class Cache {
   void remove(List::iterator region);
   void evict_to_budget(std::size_t regions_kept);
   bool evict_for(std::size_t bytes, Tail tail);
-  void evict_oldest(List& queue);
-  List& queue_of(Age age) { return age == Age::tail ? tail_ : catch_up_; }
-  std::size_t& bytes_of(Age age) { return age == Age::tail ? tail_bytes_ : catch_up_bytes_; }
+  void evict_oldest(Queue& queue);
+  Queue& queue_of(Age age);
+  bool zone_gives_way() const {
+    return !zone_.regions.empty() && tail_.bytes <= pool_.bytes_max() / kTailShare;
+  }
 
   MemoryPool& pool_;
-  List tail_;  // newest first, both
-  List catch_up_;
-  std::size_t tail_bytes_ = 0;
-  std::size_t catch_up_bytes_ = 0;
+  Queue tail_;
+  Queue catch_up_;
+  Queue zone_;
   std::size_t room_bytes_ = 0;
   std::unordered_map<RegionKey, List::iterator, RegionKeyHash> regions_;
   Counter& hits_;

@@ -13,9 +13,6 @@ namespace weir::engine {
 
 namespace {
 
-/// Names the inline section of an entry among the loads.
-constexpr std::uint64_t kWholeSection = ~0ull;
-
 RegionLoader counted_loader(const CacheFiller::Parts& parts, objstore::ObjectStore& store) {
   Counter& requests =
       parts.metrics.counter("weir_reader_loads_total", "Reads of objects for fetches");
@@ -31,19 +28,6 @@ std::size_t bytes_to_restore(const KnownRegion& region) {
   return region.bytes + 2 * std::min<std::size_t>(region.raw_bytes, raw_max);
 }
 
-Result<void> check_header(const state::State& state, const state::ObjectRef& segment,
-                          const SegmentHeader& header) {
-  if (header.level.value > api::kFeatureLevelNewest)
-    return fail(ErrorCode::unsupported, "segment of a later feature level; start a newer program");
-  if (header.writer == segment.writer &&
-      header.cluster_tag == state::cluster_tag_of(state.cluster_id()))
-    return {};
-  return fail(
-      ErrorCode::corrupt,
-      "the header names another cluster or broker than the log; the object is another one than "
-      "was uploaded under this name. Restore it from the same copy as the log");
-}
-
 }  // namespace
 
 CacheFiller::CacheFiller(Parts parts)
@@ -51,6 +35,13 @@ CacheFiller::CacheFiller(Parts parts)
       loader_(counted_loader(parts, parts.store)),
       cold_loader_(counted_loader(parts, parts.cold_store)),
       footers_(kFooterRegionsMax),
+      zone_({.loop = parts.loop,
+             .follower = parts.follower,
+             .loader = loader_,
+             .footers = footers_,
+             .cache = parts.cache,
+             .metrics = parts.metrics},
+            parts.roster, parts.logger),
       slot_free_(parts.loop),
       corrupt_regions_(parts.metrics.counter("weir_reader_corrupt_regions_total",
                                              "Regions whose bytes did not match their checksums")) {
@@ -92,18 +83,8 @@ rt::Task<Result<SharedBytes>> CacheFiller::load(api::PartitionRef at, state::Spa
 
 rt::Task<Result<SharedBytes>> CacheFiller::fill(api::PartitionRef at, state::SpanInfo span,
                                                 Cache::Room room) {
-  Result<SharedBytes> bytes;
-  if (span.object.is_inline) {
-    bytes =
-        co_await share(RegionKey::of(span.object, kWholeSection), load_inline_data(span.object));
-    if (bytes) bytes = slice_region(*bytes, range_of(span));
-    // The entry is shared, so a copy is stamped. That also keeps the rest of it out of the cache.
-    if (bytes) bytes = final_batches(SharedBytes::copy_of(bytes->view()), span);
-  } else {
-    co_await take_slot();
-    bytes = co_await load_from_segment(at, span, room);
-    give_slot();
-  }
+  Result<SharedBytes> bytes = co_await load_from_zone(at, span, room);
+  if (bytes->empty()) bytes = co_await load_from_store(at, span, room);
   room.give_back();
   if (bytes) {
     if (!bytes->empty()) parts_.cache.insert(RegionKey::of(span), *bytes, Cache::Age::catch_up);
@@ -114,6 +95,44 @@ rt::Task<Result<SharedBytes>> CacheFiller::fill(api::PartitionRef at, state::Spa
     report_unreadable("corrupt_region", at, span, bytes.error());
   }
   co_return with_context(bytes.error(), loader_.name_of(span.object));
+}
+
+rt::Task<SharedBytes> CacheFiller::load_from_zone(api::PartitionRef at, state::SpanInfo span,
+                                                  Cache::Room& room) {
+  const std::optional<ZoneReader::Found> found = co_await zone_.read(at, span);
+  if (!found || !room.grow_to(bytes_to_restore(found->region.known))) co_return SharedBytes();
+  const StoredRegion& stored = found->region;
+  Result<SharedBytes> batches;
+  if (stored.known.transform == RegionTransform::none)
+    batches = final_batches(SharedBytes::copy_of(stored.bytes.view()), span);
+  else
+    batches = co_await rt::off_loop(parts_.loop, parts_.workers, [&] {
+      return final_batches(stored.bytes, span, stored.known);
+    });
+  if (batches) co_return std::move(*batches);
+  zone_.reject(found->holder, batches.error());
+  co_return SharedBytes();
+}
+
+rt::Task<Result<SharedBytes>> CacheFiller::load_from_store(api::PartitionRef at,
+                                                           state::SpanInfo span,
+                                                           Cache::Room& room) {
+  Result<SharedBytes> bytes;
+  if (span.object.is_inline) {
+    bytes = co_await share(RegionKey::of(span.object, kWholeObject), load_inline_data(span.object));
+    if (bytes) bytes = slice_region(*bytes, range_of(span));
+    // The entry is shared, so a copy is stamped. That also keeps the rest of it out of the cache.
+    if (bytes) bytes = final_batches(SharedBytes::copy_of(bytes->view()), span);
+  } else {
+    co_await take_slot();
+    bytes = co_await load_from_segment(at, span, room);
+    give_slot();
+  }
+  co_return bytes;
+}
+
+void CacheFiller::on_folded(const state::EntryView& entry) {
+  if (parts_.log.reads_one_by_one()) zone_.offer(entry);
 }
 
 rt::Task<Result<SharedBytes>> CacheFiller::load_inline_data(state::ObjectRef object) {

@@ -5,6 +5,8 @@
 // from a segment opens it: header and footer must say what the log says. The footer is kept, and
 // later loads cost one request each. docs/formats/segment.md has the rule.
 //
+// Regions of the tail come from the holder of the zone instead, if there is one (zone_reader.h).
+//
 // Loads are bounded in number. Those who want the same region, entry or opening share one load.
 // Damage is logged, and fails only the span that it touches.
 // Used on the engine's loop; the parts outlive it.
@@ -18,6 +20,7 @@
 #include "base/log.h"
 #include "base/metrics.h"
 #include "engine/fetch/cache.h"
+#include "engine/fetch/zone_reader.h"
 #include "engine/log/follower.h"
 #include "engine/segment/region_loader.h"
 #include "engine/segment/segment_footers.h"
@@ -43,6 +46,7 @@ class CacheFiller {
     rt::Workers* workers;
     commitlog::CommitLog& log;
     Follower& follower;
+    Roster& roster;
     Cache& cache;
     Logger& logger;
     Metrics& metrics;
@@ -54,6 +58,8 @@ class CacheFiller {
   /// it cannot, the result is empty, and `memory_for` knows better from then on.
   /// Errors: corrupt, not_found, or what the store said.
   rt::Task<Result<SharedBytes>> load(api::PartitionRef at, state::SpanInfo span, Cache::Room room);
+  /// Takes the records of an entry that was just folded, if reading it again would cost a request.
+  void on_folded(const state::EntryView& entry);
   bool loads_waiting() const { return slot_free_.has_waiters(); }
   /// Logs which records cannot be served, and what an operator can do about it.
   void report_unreadable(std::string_view event, api::PartitionRef at, const state::SpanInfo& span,
@@ -71,6 +77,11 @@ class CacheFiller {
   /// Runs `task`, unless one is under way for `key`: then that one's result is taken.
   rt::Task<Result<SharedBytes>> share(RegionKey key, rt::Task<Result<SharedBytes>> task);
   rt::Task<Result<SharedBytes>> fill(api::PartitionRef at, state::SpanInfo span, Cache::Room room);
+  /// The result is empty if the store has to be read.
+  rt::Task<SharedBytes> load_from_zone(api::PartitionRef at, state::SpanInfo span,
+                                       Cache::Room& room);
+  rt::Task<Result<SharedBytes>> load_from_store(api::PartitionRef at, state::SpanInfo span,
+                                                Cache::Room& room);
   rt::Task<Result<SharedBytes>> load_inline_data(state::ObjectRef object);
   rt::Task<Result<SharedBytes>> load_from_segment(api::PartitionRef at, state::SpanInfo span,
                                                   Cache::Room& room);
@@ -84,6 +95,7 @@ class CacheFiller {
   RegionLoader loader_;
   RegionLoader cold_loader_;
   SegmentFooters footers_;
+  ZoneReader zone_;
   Loads loads_;
   Loads openings_;
   /// The state does not know how large entries are; this follows those that were read lately.

@@ -81,6 +81,31 @@ TEST_F(CacheTest, a_catch_up_reader_uses_what_the_tail_leaves) {
   for (std::uint64_t i = 10; i < 18; ++i) EXPECT_NE(cache_.find(key(i)), nullptr);
 }
 
+TEST_F(CacheTest, objects_for_the_zone_take_a_quarter_at_most) {
+  for (std::uint64_t i = 0; i < 8; ++i) cache_.insert(key(i), region(12'000), Cache::Age::zone);
+  EXPECT_EQ(pool_.used(), 2 * (12'000 + kHeld));
+  EXPECT_NE(cache_.peek(key(7)), nullptr);
+}
+
+TEST_F(CacheTest, an_old_tail_that_fills_the_cache_makes_room_for_the_zone) {
+  for (std::uint64_t i = 0; i < 10; ++i) cache_.insert(key(i), region(12'000), Cache::Age::tail);
+  cache_.insert(key(50), region(20'000), Cache::Age::zone);
+  for (std::uint64_t i = 10; i < 20; ++i) cache_.insert(key(i), region(12'000), Cache::Age::tail);
+  EXPECT_NE(cache_.peek(key(50)), nullptr);
+}
+
+TEST_F(CacheTest, objects_for_the_zone_leave_before_the_last_quarter_of_the_tail) {
+  cache_.insert(key(1), region(20'000), Cache::Age::tail);
+  cache_.insert(key(2), region(20'000), Cache::Age::zone);
+  Cache::Room room(cache_);
+  EXPECT_TRUE(room.grow_to(70'000, Cache::Tail::evicted));
+  EXPECT_NE(cache_.peek(key(1)), nullptr);
+  EXPECT_EQ(cache_.peek(key(2)), nullptr);
+  cache_.insert(key(3), region(20'000), Cache::Age::zone);
+  EXPECT_NE(cache_.peek(key(1)), nullptr);
+  EXPECT_LE(pool_.used(), 100'000u);
+}
+
 TEST_F(CacheTest, a_region_that_is_inserted_again_counts_once_and_changes_its_queue) {
   cache_.insert(key(1), region(25'000), Cache::Age::catch_up);
   cache_.insert(key(1), region(25'000), Cache::Age::tail);

@@ -56,6 +56,7 @@ class Reader {
   /// comes, or if the object is gone; the state then shows what has replaced it, if anything has.
   rt::Task<Result<BytesChain>> region(api::PartitionRef at, state::SpanInfo span);
 
+  void on_folded(const state::EntryView& entry) { filler_.on_folded(entry); }
   /// More loads are wanted than may be under way at once.
   bool loads_waiting() const { return filler_.loads_waiting(); }
   /// What may be loaded before anybody asks for it: nothing while memory is short.

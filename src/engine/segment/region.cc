@@ -61,6 +61,19 @@ bool span_confirms_stamps(const state::SpanInfo& span, Bytes region) {
 
 }  // namespace
 
+Result<void> check_header(const state::State& state, const state::ObjectRef& segment,
+                          const SegmentHeader& header) {
+  if (header.level.value > api::kFeatureLevelNewest)
+    return fail(ErrorCode::unsupported, "segment of a later feature level; start a newer program");
+  if (header.writer == segment.writer &&
+      header.cluster_tag == state::cluster_tag_of(state.cluster_id()))
+    return {};
+  return fail(
+      ErrorCode::corrupt,
+      "the header names another cluster or broker than the log; the object is another one than "
+      "was uploaded under this name. Restore it from the same copy as the log");
+}
+
 std::vector<KnownRegion> known_regions(const SegmentView& segment) {
   std::vector<KnownRegion> regions;
   regions.reserve(segment.regions.size());

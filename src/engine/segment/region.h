@@ -26,6 +26,9 @@ struct KnownRegion {
   RegionTransform transform = RegionTransform::none;
 };
 
+/// Checks that a header is that of the segment which the log means. Errors: also unsupported.
+Result<void> check_header(const state::State& state, const state::ObjectRef& segment,
+                          const SegmentHeader& header);
 std::vector<KnownRegion> known_regions(const SegmentView& segment);
 /// Returns the region at the span's place, if the footer says of it what the log says. The
 /// partition is compared if `at` is given.
