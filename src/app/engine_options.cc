@@ -5,6 +5,7 @@
 #include "base/ensure.h"
 #include "broker/config/config_def.h"
 #include "engine/limits.h"
+#include "engine/segment/region_transform.h"
 
 namespace weir::app {
 namespace {
@@ -123,7 +124,9 @@ engine::MaintenanceOptions maintenance_options(const BrokerOptions& options,
                                                const broker::config::StaticValues& given,
                                                std::uint64_t memory_bytes) {
   engine::MaintenanceOptions out;
-  if (options.store_url.starts_with("file:") || options.store_url.starts_with("memory:")) {
+  const bool is_free =
+      options.store_url.starts_with("file:") || options.store_url.starts_with("memory:");
+  if (is_free) {
     out.horizon_interval = 10s;
     out.deletion_delay = 10s;
     out.merge_interval = 10s;
@@ -151,8 +154,12 @@ engine::MaintenanceOptions maintenance_options(const BrokerOptions& options,
     out.compaction_interval = std::max<Duration>(std::chrono::milliseconds(*ms), 1s);
   // With the keys above, a fifth of the memory (docs/adr/0011-maintenance.md).
   const std::uint64_t pass_wanted = out.merge_pass_bytes;
-  out.merge_pass_bytes = std::clamp(memory_bytes / 8, kMergeBytesMin, pass_wanted);
-  out.merge_borrow_bytes = std::min(pass_wanted - out.merge_pass_bytes, memory_bytes / 6);
+  // Compressed sources are held decompressed, so it takes a larger pass to fill one segment.
+  const std::uint64_t pass_max =
+      is_free ? pass_wanted : out.merge_segment_bytes * engine::kTransformRatioMax;
+  out.merge_pass_bytes = std::clamp(memory_bytes / 8, kMergeBytesMin, pass_max);
+  out.merge_borrow_bytes =
+      std::min(pass_wanted - std::min(pass_wanted, out.merge_pass_bytes), memory_bytes / 6);
   out.compaction_piece_bytes =
       std::min<std::uint64_t>(out.compaction_piece_bytes, memory_bytes / 72);
   out.merge_segment_bytes = std::min(out.merge_segment_bytes, out.merge_pass_bytes);

@@ -76,6 +76,14 @@ TEST(EngineOptionsTest, merges_and_compaction_share_a_fifth_of_the_memory) {
   }
 }
 
+TEST(EngineOptionsTest, with_enough_memory_a_pass_of_compressed_records_fills_a_merged_segment) {
+  const engine::MaintenanceOptions out = maintenance_options(on("s3://bucket"), {}, 4ull << 30);
+  EXPECT_EQ(out.merge_segment_bytes, 64u << 20);
+  EXPECT_EQ(out.merge_pass_bytes, 8 * out.merge_segment_bytes);
+  EXPECT_EQ(out.merge_borrow_bytes, 0u);
+  EXPECT_EQ(maintenance_options(on("file:///tmp/x"), {}, 4ull << 30).merge_pass_bytes, 128u << 20);
+}
+
 TEST(EngineOptionsTest, no_grace_is_shorter_than_what_other_brokers_rely_on) {
   BrokerOptions options = on("s3://bucket");
   options.log_grace = 24h;
