@@ -3,7 +3,8 @@
    log is assumed correct: it is a sequence, and a broker appends only when it has folded all of it.
 
    A segment is named by its writer (o), a counter (k) and the position that the writer had folded (born). It has a
-   region for each of two partitions, and separate commands may commit them. *)
+   region for each of two partitions. Separate commands may commit them, and any broker's command may name the segment
+   (`segment_writer`), as the neighbours of a packer do. *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS Brokers,
@@ -22,7 +23,7 @@ VARIABLES log,     \* Commands: type t, partition p, segment s, replaced segment
           objs,    \* The segments in the store.
           made,    \* Per broker: how many uploads it has started.
           late,    \* Upload attempts that have yet to land.
-          ready,   \* Per broker: its confirmed uploads.
+          ready,   \* The confirmed uploads.
           listed,  \* Per broker: its listing of the store.
           dq,      \* Per broker: the segments it has decided to delete.
           hint     \* Per broker: the horizon it means to propose, if FoldedHorizon is FALSE.
@@ -51,7 +52,7 @@ Now == At(Len(log))
 \* ---- Actions -------------------------------------------------------------
 
 Init == /\ log = <<>> /\ pos = [b \in Brokers |-> 0] /\ objs = {} /\ made = [b \in Brokers |-> 0]
-        /\ late = {} /\ ready = [b \in Brokers |-> {}] /\ listed = [b \in Brokers |-> {}] /\ dq = [b \in Brokers |-> {}]
+        /\ late = {} /\ ready = {} /\ listed = [b \in Brokers |-> {}] /\ dq = [b \in Brokers |-> {}]
         /\ hint = [b \in Brokers |-> 0]
 
 CatchUp(b) == /\ pos[b] < Len(log) /\ pos' = [pos EXCEPT ![b] = @ + 1]
@@ -63,21 +64,21 @@ Upload(b) == /\ made[b] < MaxSegs /\ made' = [made EXCEPT ![b] = @ + 1]
              /\ UNCHANGED <<log, pos, objs, ready, listed, dq, hint>>
 Name(x) == [o |-> x.o, k |-> x.k, born |-> x.born]
 Land(x) == /\ late' = late \ {x} /\ objs' = objs \cup {Name(x)}
-           /\ ready' = [ready EXCEPT ![x.o] = @ \cup {Name(x)}]
+           /\ ready' = ready \cup {Name(x)}
            /\ UNCHANGED <<log, pos, made, listed, dq, hint>>
 CanAppend(b) == pos[b] = Len(log) /\ Len(log) < MaxLog
 Put(b, c) == /\ log' = Append(log, c) /\ pos' = [pos EXCEPT ![b] = Len(log) + 1]
 
-\* A broker commits one region of a segment that it has uploaded.
+\* A broker commits one region of a segment that it or another broker has uploaded.
 Commit(b) == /\ CanAppend(b)
-             /\ \E s \in ready[b], p \in Parts :
+             /\ \E s \in ready, p \in Parts :
                   /\ \A i \in 1..Len(log) : log[i] # [t |-> "commit", s |-> s, p |-> p, old |-> s, h |-> 0]
                   /\ Put(b, [t |-> "commit", s |-> s, p |-> p, old |-> s, h |-> 0])
              /\ UNCHANGED <<objs, made, late, ready, listed, dq, hint>>
 
 \* A merge replaces a reference with one to another segment.
 Merge(b) == /\ CanAppend(b)
-            /\ \E s \in ready[b], r \in Now.refs :
+            /\ \E s \in ready, r \in Now.refs :
                  s # r[2] /\ Put(b, [t |-> "replace", s |-> s, p |-> r[1], old |-> r[2], h |-> 0])
             /\ UNCHANGED <<objs, made, late, ready, listed, dq, hint>>
 
