@@ -168,14 +168,14 @@ constexpr OptionSpec kOptions[] = {
      .value_name = "SIZE",
      .help =
          "A flush up to this size is written into the log entry itself; 0 never, at most 15MiB.",
-     .fallback_note = "by the log: 1MiB for files, 256KiB for S3",
+     .fallback_note = "by the log: 1MiB for files, 640KiB for S3",
      .from_environment = true},
     {.name = "request-budget",
      .kind = OptionKind::integer,
      .value_name = "N",
      .help = "Writes to the store that the cluster aims at in a second under little load. One that "
              "is given is kept even if commits wait seconds for it.",
-     .fallback_note = "by the log: none for files, 5 for S3, 20 for S3 Express",
+     .fallback_note = "none; on S3 the pace follows the load",
      .least = 1,
      .most = 1'000'000,
      .from_environment = true},

@@ -13,8 +13,6 @@ namespace {
 /// A hundred years: more would not fit into a duration.
 constexpr std::int64_t kRetentionMinutesMax = 52'560'000;
 constexpr std::uint64_t kMergeBytesMin = 2u << 20;
-/// A budget that somebody asked for is kept even if commits wait seconds for it.
-constexpr Duration kGivenGapMax = 5s;
 
 bool is_given(const BrokerOptions& options, std::string_view name) {
   return std::ranges::any_of(options.kafka, [&](const KafkaOption& o) { return o.name == name; });
@@ -45,10 +43,9 @@ std::optional<std::int64_t> given_integer(const broker::config::StaticValues& gi
   return found == given.end() ? std::nullopt : parse_option(name, found->second);
 }
 
-/// Each entry costs a request, vouchers too, and every peer reads every entry
-/// (docs/adr/0013-flush-policy.md).
+/// Each entry costs a request, vouchers too (docs/adr/0013-flush-policy.md).
 void pay_for_requests(engine::Options& out) {
-  out.request_budget = {.requests_per_second = 5, .commit_gap_max = 250ms};
+  out.beat.on = true;
   out.flush_interval_min = 150ms;
   out.flush_interval_max = 500ms;
   out.flights_max = 64;
@@ -71,18 +68,16 @@ objstore::StoreKind kind_of(std::string_view url) {
 void suit_stores(objstore::StoreKind store, objstore::StoreKind log, engine::Options& out) {
   if (store == objstore::StoreKind::local && log == objstore::StoreKind::local) return;
   pay_for_requests(out);
-  if (log == objstore::StoreKind::s3 || log == objstore::StoreKind::gcs)
-    out.inline_bytes = 256u << 10;
-  if (log == objstore::StoreKind::s3_express) {
-    // It answers in a tenth of the time, for a fifth of the price.
-    out.request_budget = {.requests_per_second = 20, .commit_gap_max = 50ms};
-    out.flush_interval_min = 20ms;
-    out.flush_interval_max = 100ms;
+  if (log == objstore::StoreKind::s3 || log == objstore::StoreKind::gcs) {
+    out.inline_bytes = 640u << 10;
+  } else {
+    // Such a log answers in a tenth of the time, for a fifth of the price at most.
+    out.beat.inline_length = 50ms;
+    out.beat.gathering = 10ms;
   }
   if (log == objstore::StoreKind::local) {
     // Only uploads are paid for.
-    out.request_budget.commit_gap_max = 0ms;
-    out.flush_interval_min = 20ms;
+    out.beat.entries_cost = false;
     out.session_timeout = 9s;
     out.poll_idle.reset();
     out.poll_busy = 100ms;
@@ -107,8 +102,14 @@ engine::Options engine_options(const BrokerOptions& options, const std::string& 
     out.flush_interval_max = std::max(out.flush_interval_min, out.flush_interval_max);
   if (options.inline_bytes_max)
     out.inline_bytes = std::min<std::uint64_t>(*options.inline_bytes_max, engine::kInlineBytesMax);
-  if (options.request_budget)
-    out.request_budget = {static_cast<double>(*options.request_budget), kGivenGapMax};
+  if (out.beat.inline_length)
+    out.beat.inline_length =
+        std::clamp(*out.beat.inline_length, options.flush_interval_min.value_or(Duration(0)),
+                   out.flush_interval_max);
+  if (options.request_budget) {
+    out.beat.on = true;
+    out.beat.requests_per_second = *options.request_budget;
+  }
   if (is_given(options, "broker.session.timeout.ms"))
     out.session_timeout = kafka_integer(options, "broker.session.timeout.ms") * 1ms;
   out.segment_bytes = options.segment_bytes_target;

@@ -44,27 +44,26 @@ TEST(EngineOptionsTest, directories_are_fast_and_free) {
   EXPECT_EQ(out.flush_interval_min, 0ms);
   EXPECT_EQ(out.flush_interval_max, 5ms);
   EXPECT_EQ(out.inline_bytes, 1u << 20);
-  EXPECT_EQ(out.request_budget.requests_per_second, 0);
+  EXPECT_FALSE(out.beat.on);
   EXPECT_GE(maintenance_options(on("file:///tmp/x"), {}, 1u << 30).requests_per_second, 50'000u)
       << "a merge reads every flush";
   EXPECT_EQ(out.session_timeout, 9s);
 }
 
-TEST(EngineOptionsTest, stores_that_charge_get_a_budget_and_windows) {
+TEST(EngineOptionsTest, stores_that_charge_get_a_beat) {
   for (const char* url : {"s3://bucket", "gs://bucket"}) {
     engine::Options out = told(on(url));
     EXPECT_EQ(out.flush_interval_min, 150ms);
     EXPECT_EQ(out.flush_interval_max, 500ms);
-    EXPECT_EQ(out.inline_bytes, 256u << 10);
-    EXPECT_EQ(out.request_budget.requests_per_second, 5);
-    EXPECT_EQ(out.request_budget.commit_gap_max, 250ms);
+    EXPECT_EQ(out.inline_bytes, 640u << 10);
+    EXPECT_TRUE(out.beat.on && out.beat.entries_cost);
   }
   engine::Options express = told(on("s3://bucket", "s3://a--use1-az4--x-s3"));
   EXPECT_EQ(express.inline_bytes, 1u << 20);
-  EXPECT_LT(express.flush_interval_max, 150ms);
+  EXPECT_EQ(express.beat.inline_length, 50ms);
   engine::Options local_log = told(on("s3://bucket", "file:///tmp/log"));
   EXPECT_EQ(local_log.inline_bytes, 1u << 20);
-  EXPECT_EQ(local_log.request_budget.commit_gap_max, 0ms);
+  EXPECT_FALSE(local_log.beat.entries_cost);
   EXPECT_EQ(local_log.session_timeout, 9s);
 }
 
@@ -104,8 +103,8 @@ TEST(EngineOptionsTest, what_was_set_counts_more_than_the_store) {
   engine::Options out = told(options);
   EXPECT_EQ(out.flush_interval_min, 100ms) << "no longer than the longest";
   EXPECT_EQ(out.flush_interval_max, 100ms);
-  EXPECT_EQ(out.request_budget.requests_per_second, 2);
-  EXPECT_EQ(out.request_budget.commit_gap_max, 5s) << "a budget that was asked for is kept";
+  EXPECT_EQ(out.beat.requests_per_second, 2);
+  EXPECT_EQ(engine::beat_length_max(out), 5s) << "a budget that was asked for is kept";
   EXPECT_EQ(out.inline_bytes, 0u);
   EXPECT_EQ(out.session_timeout, 9s);
 }

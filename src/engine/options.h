@@ -84,12 +84,25 @@ struct MaintenanceOptions {
   std::uint64_t bytes_per_second = 256u << 20;
 };
 
-/// What a store that charges for requests is asked at most; nothing waits where they are free.
-struct RequestBudget {
-  /// Requests a second that all brokers of the cluster aim at together under little load. 0: free.
+/// The beat of brokers that share one lasts at most this long, unless an option demands more.
+inline constexpr Duration kSharedBeatMax = 285ms;
+/// A budget that somebody asked for makes a beat last at most this long.
+inline constexpr Duration kBudgetBeatMax = 5s;
+
+/// How writes are paced where the store charges for them (sequencer/beat.h).
+struct BeatOptions {
+  /// Without a beat nothing waits, and each broker writes for itself.
+  bool on = false;
+  /// Entries cost money, as segments do.
+  bool entries_cost = true;
+  /// On a fast log, a beat whose records travel inline lasts this long.
+  std::optional<Duration> inline_length = std::nullopt;
+  /// An entry waits at most this long for the records of other brokers.
+  Duration gathering = 80ms;
+  /// Flushes of a smaller stored size are uploaded by the packer of the zone.
+  std::size_t pack_below_bytes = 2u << 20;
+  /// The beat keeps the writes of the cluster within this budget, unless it is 0.
   double requests_per_second = 0;
-  /// A create waits no longer than this for the budget, for each live broker.
-  Duration commit_gap_max = 0ms;
 };
 
 struct Options {
@@ -107,8 +120,8 @@ struct Options {
   std::string software_version;
   Duration session_timeout = 9s;
 
-  /// A flush is cut no earlier than `min` after its first batch, and no later than `max`: while
-  /// others are under way, or, with a request budget, for want of requests.
+  /// A flush is cut `min` after its first batch, or `max` after it while others are under way.
+  /// Where there is a beat, these two bound its length instead.
   Duration flush_interval_min = 0ms;
   Duration flush_interval_max = 5ms;
   std::size_t segment_bytes = 8u << 20;
@@ -116,7 +129,7 @@ struct Options {
   std::size_t inline_bytes = 1u << 20;
   /// Objects of flushes under way at once.
   std::size_t flights_max = 4;
-  RequestBudget request_budget;
+  BeatOptions beat;
   /// A create starts no earlier than this after the start of the previous one.
   Duration commit_gap = 0ms;
 
@@ -140,5 +153,11 @@ struct Options {
 
   MaintenanceOptions maintenance;
 };
+
+inline Duration beat_length_max(const Options& options) {
+  return options.beat.requests_per_second > 0 && options.flush_interval_max < kBudgetBeatMax
+             ? kBudgetBeatMax
+             : options.flush_interval_max;
+}
 
 }  // namespace weir::engine

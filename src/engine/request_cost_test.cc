@@ -47,11 +47,11 @@ class CountingStore final : public objstore::Decorator<CountingStore> {
 
 Options paid_options(const std::string& host) {
   Options options = testing::quick_options(host);
-  options.request_budget = {.requests_per_second = 5, .commit_gap_max = 250ms};
+  options.beat.on = true;
   options.flush_interval_min = 150ms;
   options.flush_interval_max = 500ms;
   options.flights_max = 64;
-  options.inline_bytes = 256u << 10;
+  options.inline_bytes = 640u << 10;
   options.session_timeout = 30s;
   options.poll_busy = 200ms;
   options.poll_idle = 1min;
@@ -209,7 +209,7 @@ TEST_F(RequestCostTest, three_brokers_under_little_load_write_within_the_budget)
 
 TEST_F(RequestCostTest, a_budget_that_was_asked_for_is_kept) {
   Options options = paid_options("a");
-  options.request_budget = {.requests_per_second = 1, .commit_gap_max = 5s};
+  options.beat.requests_per_second = 1;
   EngineNode& a = start_paid("a", options);
   api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
   load("a", a, {.batch_bytes = 1'000, .every = 100ms, .at = at}, 4min);
@@ -222,12 +222,12 @@ TEST_F(RequestCostTest, a_budget_that_was_asked_for_is_kept) {
   EXPECT_LE(counts.all(), 200) << counts.log_reads << " log reads";
 }
 
-TEST_F(RequestCostTest, fewer_objects_are_written_when_the_window_may_grow) {
+TEST_F(RequestCostTest, fewer_objects_are_written_when_the_window_is_longer) {
   std::vector<int> objects;
   for (Duration longest : {150ms, 300ms, 500ms}) {
     std::string host = "m" + std::to_string(longest / 1ms);
     Options options = paid_options(host);
-    options.flush_interval_max = longest;
+    options.flush_interval_min = options.flush_interval_max = longest;
     EngineNode& engine = start_paid(host, options);
     std::string name = "t" + std::to_string(longest / 1ms);
     api::PartitionRef at{create_topic(host, engine, name), PartitionIndex(0)};

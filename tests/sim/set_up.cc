@@ -22,10 +22,10 @@ engine::Options production_limits(Backend backend) {
     jobs.clock_interval_idle = 1min;
     return engine;
   }
-  engine.request_budget = {.requests_per_second = 5, .commit_gap_max = 250ms};
+  engine.beat.on = true;
   engine.flush_interval_min = 150ms;
   engine.flush_interval_max = 500ms;
-  engine.inline_bytes = 256u << 10;
+  engine.inline_bytes = 640u << 10;
   engine.flights_max = 64;
   engine.session_timeout = 30s;
   engine.poll_busy = 200ms;

@@ -32,18 +32,28 @@ ClusterCore::ClusterCore(Parts parts, Options options)
       follower_(parts.loop, parts.log, parts.logger, decisions_,
                 std::min(options_.maintenance.log_grace, options_.maintenance.log_grace_trusted),
                 {.after_fold = std::bind_front(&ClusterCore::after_fold, this),
-                 .readability_changed = [this] { after_readability_changed(); }}),
+                 .readability_changed = [this] { after_readability_changed(); },
+                 .follow_tail = [this] { return sequencer_.follow_tail(); }}),
       roster_(parts.loop, follower_, parts.mesh, [this] { return proposer_.incarnation(); }),
-      pacer_(parts.loop, options_.request_budget),
       proposer_({.loop = parts.loop,
                  .random = parts.random,
                  .log = parts.log,
                  .follower = follower_,
-                 .pacer = pacer_,
+                 .options = options_,
                  .logger = parts.logger,
                  .metrics = parts.metrics,
                  .decisions = decisions_},
-                Incarnation{}, options_.commit_gap),
+                Incarnation{}),
+      sequencer_({.loop = parts.loop,
+                  .random = parts.random,
+                  .log = parts.log,
+                  .follower = follower_,
+                  .roster = roster_,
+                  .queue = proposer_.queue(),
+                  .writer = proposer_.writer(),
+                  .options = options_,
+                  .logger = parts.logger,
+                  .metrics = parts.metrics}),
       membership_({.loop = parts.loop,
                    .random = parts.random,
                    .follower = follower_,
@@ -65,7 +75,6 @@ ClusterCore::ClusterCore(Parts parts, Options options)
                .follower = follower_,
                .snapshotter = snapshotter_,
                .membership = membership_,
-               .pacer = pacer_,
                .logger = parts.logger,
                .decisions = decisions_,
                .requests_parked = [this] { return requests_parked(); },
@@ -103,7 +112,7 @@ void ClusterCore::after_fold(const state::EntryView& entry, const state::Folded&
   membership_.on_folded(entry);
   upkeep_.on_folded(entry);
   // These two depend on the state alone, so their place does not matter.
-  pacer_.set_brokers(state().brokers().size());
+  sequencer_.on_folded(entry);
   groups_.on_folded(entry);
   // The data half must follow the proposer. It takes pending commands back, and the fetches that
   // it wakes expect the batches that the outcomes have put into the cache.
@@ -113,6 +122,7 @@ void ClusterCore::after_fold(const state::EntryView& entry, const state::Folded&
 /// The order has the same reasons as after a fold.
 void ClusterCore::after_reload() {
   proposer_.reloaded();
+  sequencer_.reloaded();
   membership_.reloaded();
   groups_.reloaded();
   std::ignore = follower_.mutable_state().take_changed_partitions();
@@ -151,6 +161,7 @@ rt::Task<Result<void>> ClusterCore::open_log(MonoTime deadline) {
                                                  "\"; check --store, or leave --cluster-id out");
   if (parts_.mesh) parts_.mesh->start(roster_);
   scope_.spawn(proposer_.run());
+  sequencer_.start();
   scope_.spawn(poller_.run());
   log_open_ = true;
   co_return Result<void>{};
@@ -172,6 +183,11 @@ rt::Task<void> ClusterCore::halted() {
   while (follower_.halted().empty() && !stopping_) co_await follower_.progress().wait();
 }
 
+void ClusterCore::will_stop() {
+  membership_.will_leave();
+  sequencer_.will_leave();
+}
+
 void ClusterCore::stop_serving() {
   stopping_ = true;
   serving_ = false;
@@ -188,6 +204,7 @@ rt::Task<void> ClusterCore::leave(MonoTime deadline) {
   ENSURE(stopping_);
   membership_.stop();
   co_await membership_.deregister(deadline);
+  sequencer_.stop();
   proposer_.stop(deadline);
   follower_.stop();
   co_await scope_.join();
@@ -195,6 +212,7 @@ rt::Task<void> ClusterCore::leave(MonoTime deadline) {
     parts_.mesh->stop();
     co_await parts_.mesh->join();
   }
+  co_await sequencer_.join();
   co_await groups_.join();
   co_await follower_.join();
 }

@@ -25,6 +25,7 @@
 #include "engine/log/snapshotter.h"
 #include "engine/members/membership.h"
 #include "engine/options.h"
+#include "engine/sequencer/sequencer.h"
 #include "engine/upkeep/upkeep.h"
 #include "rt/scope.h"
 
@@ -60,7 +61,7 @@ class ClusterCore {
   /// unknown_outcome, out_of_space) it may be called again.
   rt::Task<Result<void>> start(MonoTime deadline);
   /// Warns that connections will end while requests are still served.
-  void will_stop() { membership_.will_leave(); }
+  void will_stop();
   /// Ends parked requests and background work. The broker stays registered and can still commit.
   void stop_serving();
   /// Leaves the cluster, writes what is pending until `deadline`, and joins every task.
@@ -97,7 +98,7 @@ class ClusterCore {
   DecisionRing& decisions() { return decisions_; }
   Follower& follower() { return follower_; }
   Roster& roster() { return roster_; }
-  RequestPacer& pacer() { return pacer_; }
+  BeatKeeper& beats() { return sequencer_.beats(); }
   Proposer& proposer() { return proposer_; }
   Snapshotter& snapshotter() { return snapshotter_; }
   Upkeep& upkeep() { return upkeep_; }
@@ -117,8 +118,8 @@ class ClusterCore {
   DecisionRing decisions_{"state"};
   Follower follower_;
   Roster roster_;
-  RequestPacer pacer_;
   Proposer proposer_;
+  Sequencer sequencer_;
   Membership membership_;
   Snapshotter snapshotter_;
   LogPoller poller_;

@@ -101,9 +101,14 @@ Duration LogPoller::pause() const {
   return std::min(pace, options_.session_timeout / (parts_.membership.alone() ? 3 : 2));
 }
 
+Duration LogPoller::unlooked_max() const {
+  const bool urgent = has_security(parts_.follower.state()) && !parts_.membership.alone();
+  return urgent ? std::min(kSecurityPause, options_.tail_check) : options_.tail_check;
+}
+
 /// Where each look costs money, looks that find nothing make the next ones rarer.
 void LogPoller::adapt_pause(bool found) {
-  if (!parts_.pacer.active()) return;
+  if (!options_.beat.on) return;
   busy_pause_ = found
                     ? options_.poll_busy
                     : std::min(std::max(busy_pause_, options_.poll_busy) * 2, options_.poll_quiet);
@@ -114,9 +119,11 @@ rt::Task<void> LogPoller::run() {
   MonoTime tail_checked = looked;
   while (!stopping_) {
     MonoTime now = parts_.loop.now();
-    // Where looks cost money, any other read or write of the log counts as one.
+    // Where looks cost money, any other read, write or push of an entry counts as one.
     MonoTime due =
-        (parts_.pacer.active() ? std::max(looked, parts_.follower.last_read()) : looked) + pause();
+        (options_.beat.on ? std::max(looked, parts_.follower.last_read()) : looked) + pause();
+    // But a push may be late, and says nothing about the store.
+    if (options_.beat.on) due = std::min(due, looked + unlooked_max());
     if (parts_.follower.read_failed()) due = std::min(due, looked + options_.poll_quiet);
     if (parts_.follower.truncated()) due = looked + options_.poll_quiet;
     if (now < due) {

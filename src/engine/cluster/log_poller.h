@@ -2,7 +2,7 @@
 //
 // It catches up at the start, looks for entries of other brokers, and starts anew from a snapshot
 // when the log was truncated beyond this broker. A look may cost money, so it looks often only
-// while a client waits for what others write.
+// while a client waits for what others write, and not at all while their entries are pushed.
 //
 // Tests: engine/cluster_faults_test.cc, engine/request_cost_test.cc, log/follower_test.cc.
 #pragma once
@@ -10,7 +10,6 @@
 #include <functional>
 
 #include "engine/log/follower.h"
-#include "engine/log/request_pacer.h"
 #include "engine/log/snapshotter.h"
 #include "engine/members/membership.h"
 #include "engine/options.h"
@@ -26,7 +25,6 @@ class LogPoller {
     Follower& follower;
     Snapshotter& snapshotter;
     const Membership& membership;
-    const RequestPacer& pacer;
     Logger& logger;
     DecisionRing& decisions;
     /// Says whether any request waits for the state to change.
@@ -52,6 +50,7 @@ class LogPoller {
   rt::Task<Result<void>> reload();
   bool clients_at_work() const;
   Duration pause() const;
+  Duration unlooked_max() const;
   void adapt_pause(bool found);
 
   Parts parts_;

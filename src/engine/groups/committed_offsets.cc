@@ -48,7 +48,8 @@ api::CommittedOffset committed(const api::PartitionRef& at, const state::GroupOf
 
 CommittedOffsets::CommittedOffsets(GroupParts parts, const Options& options)
     : parts_(parts),
-      commit_gap_max_(std::max(options.commit_gap, options.request_budget.commit_gap_max)) {}
+      commit_gap_max_(std::max(options.commit_gap,
+                               options.beat.on ? beat_length_max(options) / 2 : Duration(0))) {}
 
 /// A connection's answers keep their order, so a member's heartbeats wait as long as its commit.
 MonoTime CommittedOffsets::commit_deadline(const api::MemberId& from, MonoTime deadline) {

@@ -46,7 +46,10 @@ GroupLiveness::GroupLiveness(Parts parts)
                                      "Members of groups whose expiry this broker proposed")) {}
 
 void GroupLiveness::on_folded(const state::EntryView& entry) {
-  folding_own_entry_ = entry.header.writer == parts_.proposer.incarnation();
+  // In an entry of several brokers a sign counts as another's, which expires no one too early.
+  folding_own_entry_ = std::ranges::all_of(entry.groups, [&](const state::CommandGroup& group) {
+    return group.incarnation == parts_.proposer.incarnation();
+  });
 }
 
 std::optional<Duration> GroupLiveness::session_timeout(std::string_view group,

@@ -55,32 +55,53 @@ std::vector<PendingCommand> CommandQueue::renumber(Incarnation incarnation,
   });
 }
 
-CommandQueue::Offer CommandQueue::offer() {
+Offer CommandQueue::collect(std::size_t skipped, std::size_t commands_max) {
   Offer offer;
   offer.group.incarnation = incarnation_;
-  offer.group.first = first_;
+  offer.group.first = CommandCounter(first_.value + skipped);
   if (offers_empty_) return offer;
-  std::size_t command_bytes = 0;
-  const std::size_t commands_max = offered_ > 0 ? offered_ : kEntryCommandsMax;
+  std::size_t count = 0;
+  std::size_t bytes = 0;
+  std::size_t inline_bytes = 0;
   for (PendingCommand& command : commands_) {
     Proposal& proposal = command.proposal;
-    if (command_bytes + offer.inline_data.size() + bytes_of(proposal) > kCommandBytesMax) break;
-    SharedBytes body = proposal.body;
-    if (proposal.inline_spans) {
-      proposal.inline_spans->inline_offset = narrow<std::int64_t>(offer.inline_data.size());
-      body = encode_body(*proposal.inline_spans);
-      offer.inline_data.append(proposal.inline_data);
+    if (bytes + bytes_of(proposal) > kCommandBytesMax) break;
+    bytes += bytes_of(proposal);
+    inline_bytes += proposal.inline_data.size();
+    if (++count > skipped) {
+      SharedBytes body = proposal.body;
+      if (proposal.inline_spans) {
+        proposal.inline_spans->inline_offset = narrow<std::int64_t>(offer.inline_data.size());
+        body = encode_body(*proposal.inline_spans);
+        offer.inline_data.append(proposal.inline_data);
+      }
+      offer.group.commands.push_back({proposal.type, std::move(body)});
     }
-    command_bytes += body.size();
-    offer.group.commands.push_back({proposal.type, std::move(body)});
-    if (offer.group.commands.size() >= commands_max || command_bytes >= kEntryCommandBytesMax)
-      break;
+    if (count >= commands_max || bytes - inline_bytes >= kEntryCommandBytesMax) break;
     // Flushes behind it are judged by the new horizon before they are offered (flush_queue.h).
     if (proposal.type == state::command::AdvanceHorizon::kType) break;
   }
+  return offer;
+}
+
+Offer CommandQueue::offer() {
+  Offer offer = collect(0, offered_ > 0 ? offered_ : kEntryCommandsMax);
+  if (offers_empty_) return offer;
   ENSURE(!offer.group.commands.empty());
   offered_before_ = std::exchange(offered_, offer.group.commands.size());
   return offer;
+}
+
+Offer CommandQueue::offer_after(std::size_t offered) {
+  Offer offer = collect(offered, kEntryCommandsMax);
+  offered_before_ = offered_ = std::max(offered_, offered + offer.group.commands.size());
+  return offer;
+}
+
+std::optional<MonoTime> CommandQueue::records_since() const {
+  for (std::size_t i = 0; i < std::min(commands_.size(), kEntryCommandsMax); ++i)
+    if (commands_[i].proposal.type == state::command::AppendSpans::kType) return commands_[i].since;
+  return std::nullopt;
 }
 
 void CommandQueue::offer_refused() { release_offered(offered_before_); }

@@ -1,16 +1,18 @@
 // CommandQueue: the commands of one incarnation that have no outcome yet, in the order of their
 // numbers. It does no I/O and calls nobody back.
 //
-// Whatever it admits fits an entry. A command that was offered in a create keeps its number while
-// that create may land: until a local log refuses it, or an entry at its position is folded. Any
-// other command may be taken out, and those behind it move up.
+// Whatever it admits fits an entry. A command that was offered, in a create or to another broker,
+// keeps its number while that offer may land: until a local log refuses it, or an entry at its
+// position is folded. Any other command may be taken out, and those behind it move up.
 #pragma once
 
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
+#include "engine/log/offer.h"
 #include "engine/log/proposal.h"
 
 namespace weir::engine {
@@ -19,15 +21,11 @@ struct PendingCommand {
   Proposal proposal;
   /// The sink may be null. It is shared because a command may outlast the wait of its owner.
   std::shared_ptr<ProposalSink> sink;
+  MonoTime since{};
 };
 
 class CommandQueue {
  public:
-  /// An offer is what this queue contributes to one entry.
-  struct Offer {
-    state::CommandGroup group;
-    BytesChain inline_data;
-  };
   enum class Which : std::uint8_t { any, with_sink };
 
   explicit CommandQueue(Incarnation incarnation = {}) : incarnation_(incarnation) {}
@@ -41,6 +39,9 @@ class CommandQueue {
   /// Offers as many commands from the front as fit an entry. While an earlier offer may land they
   /// are the same again, so that an outage ties up no more. Requires a queue that is not empty.
   Offer offer();
+  /// Offers the commands behind the first `offered` ones, as far as all of them together fit an
+  /// entry. There may be none.
+  Offer offer_after(std::size_t offered);
   /// The last offer was certainly not applied; earlier ones for the same position may still be.
   void offer_refused();
   /// Makes offers empty until their position is folded, which frees the commands that were offered
@@ -61,9 +62,15 @@ class CommandQueue {
   CommandCounter first() const { return first_; }
   std::size_t size() const { return commands_.size(); }
   bool empty() const { return commands_.empty(); }
+  bool offers_are_empty() const { return offers_empty_; }
+  /// Returns since when the first command waits. Requires a queue that is not empty.
+  MonoTime waits_since() const { return commands_.front().since; }
+  /// Returns since when the first flush waits, if it is near enough to the front to be offered.
+  std::optional<MonoTime> records_since() const;
 
  private:
   using Choice = std::function<bool(const PendingCommand&)>;
+  Offer collect(std::size_t skipped, std::size_t commands_max);
   std::deque<PendingCommand>::iterator first_free();
   std::vector<PendingCommand> take_if(const Choice& chosen);
   void release_offered(std::size_t still_offered);

@@ -81,6 +81,27 @@ TEST_F(CommandQueueTest, an_abandoned_command_goes_when_its_create_has_lost) {
   EXPECT_EQ(queue_.pop_front().proposal.body.size(), 20u);
 }
 
+TEST_F(CommandQueueTest, commands_offered_in_parts_stay_until_their_position_is_folded) {
+  push(10);
+  EXPECT_EQ(queue_.offer_after(0).group.commands.size(), 1u);
+  auto second = push(20);
+  const state::CommandGroup more = queue_.offer_after(1).group;
+  EXPECT_EQ(more.first, CommandCounter(3));
+  EXPECT_EQ(more.commands.at(0).body.size(), 20u);
+  EXPECT_TRUE(queue_.offer_after(2).group.commands.empty());
+  EXPECT_FALSE(queue_.withdraw(*second));
+  queue_.position_folded();
+  EXPECT_TRUE(queue_.withdraw(*second));
+}
+
+TEST_F(CommandQueueTest, the_parts_of_an_offer_fit_one_entry_together) {
+  push(kCommandBytesMax - 5);
+  queue_.offer_after(0);
+  auto second = push(10);
+  EXPECT_TRUE(queue_.offer_after(1).group.commands.empty());
+  EXPECT_TRUE(queue_.withdraw(*second));
+}
+
 TEST_F(CommandQueueTest, a_registration_is_never_taken_out) {
   queue_.renumber(Incarnation{}, {{.body = Buffer::make(100)}, nullptr});
   EXPECT_TRUE(queue_.take_largest(CommandQueue::Which::any).empty());

@@ -1,10 +1,10 @@
 #include "engine/log/entry_writer.h"
 
 #include <algorithm>
-#include <span>
 #include <utility>
 
 #include "engine/limits.h"
+#include "engine/log/entry_plan.h"
 
 namespace weir::engine {
 
@@ -20,7 +20,7 @@ constexpr Duration kBackoffConfiguration = 2s;
 constexpr Duration kBreakMin = 1ms;
 constexpr Duration kBreakMax = 500ms;
 constexpr int kStreakPerBreak = 8;
-/// A lone broker breaks rarely, and only for the sake of one that wants to register.
+/// A lone broker or a sequencer breaks rarely, for the sake of one that wants to register.
 constexpr Duration kLoneStreakMin = 5s;
 
 /// The winner of a position learns first that it is taken. If it always has commands, it also wins
@@ -28,11 +28,11 @@ constexpr Duration kLoneStreakMin = 5s;
 /// in which a peer can finish a lost create, read the log and create again.
 class WinningStreak {
  public:
-  void note_commit(MonoTime begun, MonoTime now, std::size_t brokers) {
+  void note_commit(MonoTime begun, MonoTime now, bool has_rivals) {
     const Duration length = std::clamp<Duration>(2 * (now - begun), kBreakMin, kBreakMax);
     if (!last_commit_ || begun - *last_commit_ >= length) began_ = begun;
     last_commit_ = now;
-    const Duration least = brokers > 1 ? Duration(0) : kLoneStreakMin;
+    const Duration least = has_rivals ? Duration(0) : kLoneStreakMin;
     if (now - began_ >= std::max(kStreakPerBreak * length, least))
       began_ = break_end_ = now + length;
   }
@@ -59,14 +59,14 @@ struct EntryWriter::Attempt {
   std::uint64_t barriers = 0;
   /// The create did not clearly win, but the log answered it in good time.
   bool lost_promptly = false;
+  bool won = false;
   /// This entry was read at the position after the create.
   std::optional<SharedBytes> found;
 };
 
-EntryWriter::EntryWriter(Parts parts, Source source, Duration commit_gap)
+EntryWriter::EntryWriter(Parts parts, Source source)
     : parts_(parts),
       source_(std::move(source)),
-      commit_gap_(commit_gap),
       wake_(parts.loop),
       entries_written_(parts.metrics.counter("weir_log_entries_written_total",
                                              "Entries that this broker created in the commit log")),
@@ -82,47 +82,58 @@ rt::Task<void> EntryWriter::run() {
   Duration backoff = kBackoffFirst;
   WinningStreak streak;
   // A stopping broker does not register again, so commands that wait for that are given up.
-  auto over = [this] { return give_up_ && (!has_work() || parts_.loop.now() >= *give_up_); };
+  auto over = [this] { return give_up_ && (!has_own_work() || parts_.loop.now() >= *give_up_); };
   while (!over()) {
     if (std::exchange(answered_, false)) trying_since_.reset();
-    if (!has_work()) {
+    std::optional<MonoTime> start = next_start();
+    if (!start && !give_up_) {
       co_await wake_.wait();  // No deadline: `wake` and `stop` notify.
       continue;
     }
-    MonoTime due = next_start();
+    MonoTime due = start ? *start : *give_up_;
     if (!give_up_) due = std::max(due, streak.break_end());
-    if (parts_.loop.now() < due) {
-      // `stop` ends the wait, which may be seconds.
+    if (!start || parts_.loop.now() < due) {
       co_await wake_.wait_until(due);
       continue;
     }
-    if (!trying_since_) trying_since_ = parts_.loop.now();
+    note_trying();
+    attempt_since_ = parts_.loop.now();
     co_await read_what_others_wrote();
-    if (!has_work()) continue;
-    const CommandCounter first = source_.queue.first();
-    auto progressed = co_await write_once();
-    if (source_.queue.first() == first)
-      streak.note_loss();
+    bool won = false;
+    const bool has_work = next_start().has_value();
+    const Result<bool> progressed = has_work ? co_await write_once(won) : true;
+    attempt_since_.reset();
+    if (!has_work) continue;
+    const bool has_rivals =
+        parts_.follower.state().brokers().size() > 1 && !schedule_->writes_for_all();
+    if (won)
+      streak.note_commit(last_start_, parts_.loop.now(), has_rivals);
     else
-      streak.note_commit(last_start_, parts_.loop.now(), parts_.follower.state().brokers().size());
+      streak.note_loss();
+    using Ending = EntrySchedule::Ending;
     if (progressed && *progressed) {
+      schedule_->end_entry(won ? Ending::won : Ending::lost);
       backoff = kBackoffFirst;
       continue;
     }
-    const Error error = progressed
-                            ? Error{ErrorCode::unknown_outcome, "no create had a clear answer"}
-                            : progressed.error();
-    trouble_.failed(parts_.loop.now(), error);
-    if (!progressed) report(error);
-    // Nothing frees disk space while the broker is stopping.
-    if (give_up_ && error.is(ErrorCode::out_of_space)) break;
-    bool fix_needed = error.is(ErrorCode::configuration);
-    Duration pause = fix_needed ? kBackoffConfiguration : backoff;
-    std::uint64_t jitter = parts_.random.below(static_cast<std::uint64_t>(pause.count()));
-    co_await rt::sleep_for(parts_.loop,
-                           pause / 2 + Duration(static_cast<std::int64_t>(jitter / 2)));
+    schedule_->end_entry(Ending::failed);
+    if (!co_await pause_after_failure(progressed, backoff)) break;
     backoff = std::min(backoff * 2, kBackoffMax);
   }
+}
+
+/// Returns false if there is no point in trying again.
+rt::Task<bool> EntryWriter::pause_after_failure(const Result<bool>& failure, Duration backoff) {
+  const Error error =
+      failure ? Error{ErrorCode::unknown_outcome, "no create had a clear answer"} : failure.error();
+  trouble_.failed(parts_.loop.now(), error);
+  if (!failure) report(error);
+  // Nothing frees disk space while the broker is stopping.
+  if (give_up_ && error.is(ErrorCode::out_of_space)) co_return false;
+  const Duration pause = error.is(ErrorCode::configuration) ? kBackoffConfiguration : backoff;
+  const std::uint64_t jitter = parts_.random.below(static_cast<std::uint64_t>(pause.count()));
+  co_await rt::sleep_for(parts_.loop, pause / 2 + Duration(static_cast<std::int64_t>(jitter / 2)));
+  co_return true;
 }
 
 void EntryWriter::stop(MonoTime give_up) {
@@ -130,29 +141,45 @@ void EntryWriter::stop(MonoTime give_up) {
   wake_.notify_all();
 }
 
-bool EntryWriter::has_work() const {
-  const CommandQueue& queue = source_.queue;
+bool EntryWriter::can_write() const {
   const Follower& follower = parts_.follower;
-  if (queue.empty() || !follower.halted().empty() || follower.truncated() || follower.vanished())
-    return false;
-  // The fold refuses all commands of an unknown incarnation, except its registration.
-  return queue.first().value == 1 || follower.state().is_registered(queue.incarnation());
+  return follower.halted().empty() && !follower.truncated() && !follower.vanished();
 }
 
-MonoTime EntryWriter::next_start() {
-  MonoTime gap_over = last_start_ + commit_gap_;
-  if (!parts_.pacer.active() || give_up_) return gap_over;
-  return std::max(gap_over,
-                  std::min(parts_.pacer.when(1), last_start_ + parts_.pacer.commit_gap_max()));
+bool EntryWriter::has_own_work() const {
+  const CommandQueue& queue = source_.queue;
+  if (queue.empty() || !can_write()) return false;
+  // The fold refuses all commands of an unknown incarnation, except its registration.
+  return queue.first().value == 1 || parts_.follower.state().is_registered(queue.incarnation());
+}
+
+std::optional<MonoTime> EntryWriter::next_start() {
+  const std::optional<MonoTime> scheduled = can_write() ? schedule_->next_entry() : std::nullopt;
+  if (!scheduled) return std::nullopt;
+  const MonoTime gap_over = last_start_ + parts_.options.commit_gap;
+  return give_up_ ? gap_over : std::max(gap_over, *scheduled);
 }
 
 /// A failed read is no obstacle: the create finds out by itself.
 rt::Task<void> EntryWriter::read_what_others_wrote() {
   const state::State& state = parts_.follower.state();
   const std::size_t own = state.is_registered(source_.queue.incarnation()) ? 1 : 0;
-  if (!parts_.pacer.active() || state.brokers().size() <= own) co_return;
+  if (!parts_.options.beat.on || state.brokers().size() <= own || schedule_->writes_for_all())
+    co_return;
   auto found = co_await parts_.follower.read_next();
   while (found && *found) found = co_await parts_.follower.read_next();
+}
+
+state::EntryHeader EntryWriter::next_header() const {
+  const state::State& state = parts_.follower.state();
+  state::EntryHeader header;
+  header.cluster_tag = state::cluster_tag_of(state.cluster_id());
+  header.position = parts_.follower.next();
+  header.previous = state.nonce();
+  header.writer = source_.queue.incarnation();
+  header.wall = parts_.loop.wall_now();
+  header.level = state.level();
+  return header;
 }
 
 EntryWriter::Attempt EntryWriter::build_attempt() {
@@ -160,26 +187,18 @@ EntryWriter::Attempt EntryWriter::build_attempt() {
   Attempt attempt{.fsm = CreateFsm(parts_.log.guards_floor() ? local : remote)};
   attempt.at = parts_.follower.next();
   attempt.nonce = parts_.random.id128<Nonce>();
-  const state::State& state = parts_.follower.state();
-
-  auto [group, inline_data] = source_.queue.offer();
-  attempt.commands = group.commands.size();
-
-  state::EntryHeader header;
-  header.cluster_tag = state::cluster_tag_of(state.cluster_id());
-  header.position = attempt.at;
-  header.previous = state.nonce();
+  const EntryPlan plan = plan_entry(schedule_->begin_entry());
+  attempt.commands = plan.commands;
+  state::EntryHeader header = next_header();
   header.nonce = attempt.nonce;
-  header.writer = source_.queue.incarnation();
-  header.wall = parts_.loop.wall_now();
-  header.level = state.level();
-  attempt.bytes = state::encode_entry(header, std::span(&group, 1), inline_data);
+  attempt.bytes = state::encode_entry(header, plan.groups, plan.inline_data);
   attempt.head = attempt.bytes.parts().front();
   return attempt;
 }
 
-/// Makes one attempt. Returns whether its position is folded now.
-rt::Task<Result<bool>> EntryWriter::write_once() {
+/// Makes one attempt. Returns whether its position is folded now; `won` says that the entry is
+/// ours.
+rt::Task<Result<bool>> EntryWriter::write_once(bool& won) {
   Attempt attempt = build_attempt();
   for (Action action = Action::create; action != Action::finish;) {
     Result<Answer> answer = co_await perform(action, attempt);
@@ -187,6 +206,7 @@ rt::Task<Result<bool>> EntryWriter::write_once() {
   }
   // Some stores answer a lost race unclearly, but at once.
   if (attempt.lost_promptly && attempt.fsm.result().value_or(false)) note_answered();
+  won = attempt.won || how_far_folded(attempt) == CreateFsm::Folded::ours_last;
   co_return attempt.fsm.result();
 }
 
@@ -223,7 +243,6 @@ rt::Task<Result<Answer>> EntryWriter::perform(Action action, Attempt& attempt) {
 rt::Task<Result<Answer>> EntryWriter::create(Attempt& attempt) {
   last_start_ = parts_.loop.now();
   attempt.barriers = parts_.follower.barriers_wanted();
-  parts_.pacer.spend(1);
   auto outcome = co_await parts_.log.create(attempt.at, std::move(attempt.bytes));
   const Duration took = parts_.loop.now() - last_start_;
   commit_seconds_.observe(static_cast<std::uint64_t>(took / 1us));
@@ -240,6 +259,7 @@ rt::Task<Result<Answer>> EntryWriter::create(Attempt& attempt) {
                           won ? DecisionKind::entry_won : DecisionKind::entry_lost,
                           {static_cast<std::int64_t>(attempt.at.value),
                            static_cast<std::int64_t>(attempt.commands), took / 1us});
+  attempt.won = won;
   if (won) co_return Answer::won;
   attempt.lost_promptly = took < kTroubleShownAfter;
   co_return clear ? Answer::exists : Answer::unclear;
@@ -257,6 +277,14 @@ void EntryWriter::note_answered() {
   answered_ = true;
   if (trying_since_) trying_since_ = parts_.loop.now();
   trouble_.succeeded();
+}
+
+void EntryWriter::note_trying() {
+  if (std::exchange(answered_, false) || !trying_since_) trying_since_ = parts_.loop.now();
+}
+
+Duration EntryWriter::attempt_age() const {
+  return attempt_since_ ? parts_.loop.now() - *attempt_since_ : Duration(0);
 }
 
 Duration EntryWriter::stalled_for() const {

@@ -5,9 +5,9 @@
 // create_fsm.h decides what follows from its answer. The writer offers what the queue holds until
 // the owner of the queue takes it out. It does not number commands or report their outcomes.
 //
-// Where requests cost money, a create waits for the request budget, but no longer than the greatest
-// commit gap. If other brokers write too, their entries are read first, since a create that loses
-// costs twelve times as much as a read.
+// Its schedule says when an entry begins, and adds the offers of other brokers. Where requests cost
+// money and other brokers write too, their entries are read first, since a create that loses costs
+// twelve times as much as a read.
 //
 // Used on the engine's loop; the parts and the queue outlive it. Tested in proposer_test.cc.
 #pragma once
@@ -21,9 +21,10 @@
 #include "commitlog/commit_log.h"
 #include "engine/log/command_queue.h"
 #include "engine/log/create_fsm.h"
+#include "engine/log/entry_schedule.h"
 #include "engine/log/follower.h"
-#include "engine/log/request_pacer.h"
 #include "engine/log/store_trouble.h"
+#include "engine/options.h"
 #include "rt/event.h"
 #include "rt/random.h"
 #include "rt/task.h"
@@ -37,7 +38,7 @@ class EntryWriter {
     rt::Random& random;
     commitlog::CommitLog& log;
     Follower& follower;
-    RequestPacer& pacer;
+    const Options& options;
     Logger& logger;
     Metrics& metrics;
     DecisionRing& decisions;
@@ -47,8 +48,9 @@ class EntryWriter {
     /// This is called when the log has no room for what the queue offered. It may not suspend.
     std::function<void(const Error&)> make_room;
   };
-  /// Two creates begin at least `commit_gap` apart.
-  EntryWriter(Parts parts, Source source, Duration commit_gap);
+  EntryWriter(Parts parts, Source source);
+  /// Must be the first call. The schedule is built on the writer, so it cannot be one of the parts.
+  void attach(EntrySchedule& schedule) { schedule_ = &schedule; }
 
   /// Writes entries until stopped.
   rt::Task<void> run();
@@ -57,22 +59,34 @@ class EntryWriter {
   bool stopping() const { return give_up_.has_value(); }
   /// Makes the writer check again whether it has commands that it may write.
   void wake() { wake_.notify_all(); }
+  rt::Event& woken() { return wake_; }
+
+  /// Tells whether this broker follows the log, and so knows what the next entry must look like.
+  bool can_write() const;
+  /// Tells whether the queue has commands that the fold would take.
+  bool has_own_work() const;
+  /// Returns the header of the next entry, without its nonce.
+  state::EntryHeader next_header() const;
+  /// Returns how long the attempt under way has taken, or 0 if there is none.
+  Duration attempt_age() const;
 
   /// Records a sign that the log takes entries, which ends a stall.
   void note_answered();
+  /// Records that the sequencer did not get our commands written, which begins a stall.
+  void note_trying();
   /// Returns how long the writer has tried without a clear answer from the log. Waiting for the
-  /// request budget and losing a race do not count.
+  /// schedule and losing a race do not count.
   Duration stalled_for() const;
   /// Says why no entry could be written for some seconds. The text is empty if all is well.
   std::string trouble() const;
 
  private:
   struct Attempt;
-  bool has_work() const;
-  MonoTime next_start();
+  std::optional<MonoTime> next_start();
   rt::Task<void> read_what_others_wrote();
   Attempt build_attempt();
-  rt::Task<Result<bool>> write_once();
+  rt::Task<Result<bool>> write_once(bool& won);
+  rt::Task<bool> pause_after_failure(const Result<bool>& failure, Duration backoff);
   rt::Task<Result<CreateFsm::Answer>> perform(CreateFsm::Action action, Attempt& attempt);
   rt::Task<Result<CreateFsm::Answer>> create(Attempt& attempt);
   CreateFsm::Folded how_far_folded(const Attempt& attempt) const;
@@ -80,7 +94,8 @@ class EntryWriter {
 
   Parts parts_;
   Source source_;
-  Duration commit_gap_;
+  EntrySchedule* schedule_ = nullptr;
+  std::optional<MonoTime> attempt_since_;
   std::optional<MonoTime> give_up_;
   MonoTime last_start_{};
   std::optional<MonoTime> trying_since_;

@@ -74,19 +74,32 @@ Result<void> Follower::offer(Position at, const SharedBytes& entry) {
          "two stores were mixed. Stop all brokers of this cluster and restore one consistent copy");
     return fail(ErrorCode::corrupt, halted_);
   }
-  WEIR_TRY(check_level(view->header.level, where));
+  return fold(*view, where);
+}
+
+bool Follower::take_pushed(const state::EntryView& entry) {
+  const state::EntryHeader& header = entry.header;
+  if (!halted_.empty() || vanished_ || truncated_ || !state_.position() ||
+      header.position != next() || header.previous != state_.nonce())
+    return false;
+  return fold(entry, "position " + std::to_string(header.position.value)).has_value();
+}
+
+Result<void> Follower::fold(const state::EntryView& entry, const std::string& where) {
+  WEIR_TRY(check_level(entry.header.level, where));
+  const Position at = entry.header.position;
   MonoTime begun = loop_.now();
-  state::Folded folded = state_.apply(*view);
+  state::Folded folded = state_.apply(entry);
   decisions_.record(
       loop_.now(), DecisionKind::fold,
       {static_cast<std::int64_t>(at.value), static_cast<std::int64_t>(folded.outcomes.size()),
        (loop_.now() - begun) / 1us});
-  bytes_folded_ += entry.size();
+  bytes_folded_ += entry.whole.size();
   note_read();
   // An entry may raise the level; its own outcomes are of the level before, but nobody may rely on
   // a state that has another meaning now.
   WEIR_TRY(check_level(state_.level(), where));
-  hooks_.after_fold(*view, folded);
+  hooks_.after_fold(entry, folded);
   progress_.notify_all();
   return {};
 }
@@ -229,6 +242,11 @@ rt::Task<Result<void>> Follower::barrier(MonoTime deadline) {
                      " did not answer in time to prove that nothing was missed");
 }
 
+rt::Task<Result<void>> Follower::barrier_at_store(MonoTime deadline) {
+  barrier_at_store_ = barrier_wanted_ + 1;
+  co_return co_await barrier(deadline);
+}
+
 void Follower::note_barriers_proved(std::uint64_t wanted) {
   if (wanted <= barrier_proved_) return;
   barrier_proved_ = wanted;
@@ -241,6 +259,12 @@ void Follower::note_barriers_proved(std::uint64_t wanted) {
 rt::Task<void> Follower::prove_barriers() {
   while (barrier_proved_ < barrier_wanted_ && halted_.empty() && !stopping_) {
     std::uint64_t covers = barrier_wanted_;
+    if (hooks_.follow_tail && barrier_at_store_ <= barrier_proved_ &&
+        co_await hooks_.follow_tail()) {
+      note_read();
+      note_barriers_proved(covers);
+      continue;
+    }
     auto found = co_await read_next();
     while (found && *found && barrier_proved_ < covers) found = co_await read_next();
     if (found) {

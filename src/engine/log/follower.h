@@ -1,9 +1,9 @@
 // Follower: reads the commit log, folds it, and proves that nothing committed was missed.
 //
-// It owns the cluster state. Entries arrive from three sides: from the entry writer that won or
-// lost a position, from a poll, and from a barrier; `offer` takes them in any order of arrival and
-// folds only the next one, so the sides need not know of each other. A barrier is proved by reading
-// the next position as absent, started after the request; waiting requests share one proof.
+// It owns the cluster state. Entries arrive from the entry writer that won or lost a position, from
+// a poll, from a barrier and from other brokers. Only the next one is folded, so these sides need
+// not know of each other. A barrier is proved by reading the next position as absent, started after
+// the request, here or at the sequencer; waiting requests share one proof.
 //
 // A result counts only as log_proof.h says; when the log begins beyond our position, `truncated`
 // says so, and the engine starts anew from a snapshot.
@@ -32,12 +32,15 @@ namespace weir::engine {
 
 class Follower {
  public:
-  /// How the follower tells its owner what happened. Neither function may suspend.
+  /// How the follower tells its owner what happened. The first two may not suspend.
   struct Hooks {
     /// Is called right after each entry was folded.
     std::function<void(const state::EntryView&, const state::Folded&)> after_fold;
     /// Is called when `truncated` or `vanished` changes, except by `reset`.
     std::function<void()> readability_changed;
+    /// Has another broker prove where the log ends, and folds that far. Returns false if it could
+    /// not. It may be null.
+    std::function<rt::Task<bool>()> follow_tail = nullptr;
   };
   Follower(rt::Loop& loop, commitlog::CommitLog& log, Logger& logger, DecisionRing& decisions,
            Duration grace, Hooks hooks);
@@ -73,12 +76,18 @@ class Follower {
   /// Folds `entry` if it is the next one; one that is already folded is ignored. The bytes may lack
   /// the inline section. Errors (after halting): corrupt.
   Result<void> offer(Position at, const SharedBytes& entry);
+  /// Folds an entry that another broker has folded, if it is the next one and continues the chain.
+  /// Its sender had a proof, so none is needed here, and none is gained. Returns whether it was
+  /// folded. One that does not fit is left to the store to refute.
+  bool take_pushed(const state::EntryView& entry);
   /// Reads and folds the next entry. Returns false if it is absent.
   rt::Task<Result<bool>> read_next();
   /// Folds up to the first absent position, with the large reads that suit a start-up.
   rt::Task<Result<void>> replay();
   /// Folds everything that was committed before the call. Errors: timed_out, unavailable.
   rt::Task<Result<void>> barrier(MonoTime deadline);
+  /// A barrier that asks no other broker, and so can be passed for one.
+  rt::Task<Result<void>> barrier_at_store(MonoTime deadline);
   /// Counts the barriers asked for so far. A create that begins after this call and wins proves
   /// them too, which a broker that writes without a pause needs: it never finds the next position
   /// absent.
@@ -104,6 +113,7 @@ class Follower {
   rt::Task<void> join() { return scope_.join(); }
 
  private:
+  Result<void> fold(const state::EntryView& entry, const std::string& where);
   void note_readable();
   void note_vanished(bool vanished);
   void note_read();
@@ -132,6 +142,8 @@ class Follower {
   rt::Event barrier_done_;
   std::uint64_t barrier_wanted_ = 0;
   std::uint64_t barrier_proved_ = 0;
+  /// The barriers up to this one must be proved at the store.
+  std::uint64_t barrier_at_store_ = 0;
   bool barrier_running_ = false;
   std::size_t barriers_waiting_ = 0;
   std::uint64_t bytes_folded_ = 0;

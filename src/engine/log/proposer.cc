@@ -8,11 +8,11 @@
 
 namespace weir::engine {
 
-Proposer::Proposer(Parts parts, Incarnation incarnation, Duration commit_gap)
+Proposer::Proposer(Parts parts, Incarnation incarnation)
     : parts_(parts),
       queue_(incarnation),
-      writer_(parts, {.queue = queue_, .make_room = [this](const Error& why) { make_room(why); }},
-              commit_gap) {}
+      writer_(parts, {.queue = queue_, .make_room = [this](const Error& why) { make_room(why); }}) {
+}
 
 void Proposer::restart_as(Incarnation incarnation, Proposal registration,
                           std::shared_ptr<ProposalSink> sink) {
@@ -54,7 +54,7 @@ Result<void> Proposer::enqueue(Proposal proposal, std::shared_ptr<ProposalSink> 
   if (!parts_.follower.halted().empty())
     return fail(ErrorCode::unavailable, parts_.follower.halted());
   if (writer_.stopping()) return fail(ErrorCode::unavailable, "the broker is stopping");
-  WEIR_TRY(queue_.push({std::move(proposal), std::move(sink)}));
+  WEIR_TRY(queue_.push({std::move(proposal), std::move(sink), parts_.loop.now()}));
   writer_.wake();
   return {};
 }
@@ -128,6 +128,8 @@ void Proposer::on_folded(const state::Folded& folded) {
   }
   queue_.position_folded();
   if (auto error = std::exchange(no_room_, std::nullopt)) shed_largest(*error);
+  // What is left must be offered for the next position.
+  writer_.wake();
 }
 
 }  // namespace weir::engine

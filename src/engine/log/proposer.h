@@ -21,7 +21,7 @@ namespace weir::engine {
 class Proposer {
  public:
   using Parts = EntryWriter::Parts;
-  Proposer(Parts parts, Incarnation incarnation, Duration commit_gap);
+  Proposer(Parts parts, Incarnation incarnation);
 
   Incarnation incarnation() const { return queue_.incarnation(); }
   /// Continues as `incarnation`: `registration` becomes command 1, and the pending commands follow
@@ -56,6 +56,10 @@ class Proposer {
   /// Writes entries until stopped. `stop` lets pending commands be written until `give_up`.
   rt::Task<void> run();
   void stop(MonoTime give_up) { writer_.stop(give_up); }
+
+  /// The sequencer makes offers from the queue, and schedules the writer.
+  CommandQueue& queue() { return queue_; }
+  EntryWriter& writer() { return writer_; }
 
   void on_folded(const state::Folded& folded);
 

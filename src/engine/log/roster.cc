@@ -27,7 +27,7 @@ std::optional<peers::Address> Roster::address_of(Incarnation broker) const {
 }
 
 rt::Task<void> Roster::refresh() {
-  std::ignore = co_await follower_.barrier(loop_.now() + kRefreshWait);
+  std::ignore = co_await follower_.barrier_at_store(loop_.now() + kRefreshWait);
 }
 
 std::vector<const api::BrokerInfo*> Roster::linked() const {

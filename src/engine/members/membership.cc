@@ -94,8 +94,11 @@ NodeId Membership::note_registered(NodeId node_id) {
 }
 
 void Membership::on_folded(const state::EntryView& entry) {
-  auto seen = seen_.find(entry.header.writer);
-  if (seen != seen_.end()) seen->second.wrote = parts_.loop.now();
+  auto note_wrote = [this](Incarnation broker) {
+    if (auto seen = seen_.find(broker); seen != seen_.end()) seen->second.wrote = parts_.loop.now();
+  };
+  note_wrote(entry.header.writer);
+  for (const state::CommandGroup& group : entry.groups) note_wrote(group.incarnation);
   check_own_registration();
 }
 

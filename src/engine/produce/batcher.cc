@@ -6,11 +6,12 @@
 
 namespace weir::engine {
 
-Batcher::Batcher(Parts parts, const Options& options)
+Batcher::Batcher(Parts parts, BeatKeeper& beats)
     : parts_(parts),
-      options_(options),
+      options_(parts.options),
+      beats_(beats),
       changed_(parts.loop),
-      flushes_(parts, std::max(options.flights_max, kSegmentsPerFlushMax), changed_),
+      flushes_(parts, std::max(options_.flights_max, kSegmentsPerFlushMax), changed_),
       flushes_inline_(parts.metrics.counter("weir_flushes_total", "Flushes by how they travelled",
                                             "kind=\"inline\"")),
       flushes_segments_(parts.metrics.counter("weir_flushes_total", "Flushes by how they travelled",
@@ -26,28 +27,39 @@ void Batcher::add(QueuedBatch batch) {
   }
   if (queue_.empty()) first_arrival_ = parts_.loop.now();
   queued_bytes_ += batch.item.batch.size();
-  parts_.pacer.note_load(batch.item.batch.size());
   queue_.push_back(std::move(batch));
   changed_.notify_all();
 }
 
-std::optional<MonoTime> Batcher::window_end() const {
+std::optional<MonoTime> Batcher::window_end() {
   if (queue_.empty()) return std::nullopt;
   if (stopping_) return first_arrival_;
   MonoTime least = first_arrival_ + options_.flush_interval_min;
   if (flushes_.size() >= options_.flights_max) return std::nullopt;
-  if (parts_.pacer.active()) {
-    // An inline flush costs its create alone.
-    double requests = queued_bytes_ <= inline_bytes_max() ? 1 : 2;
-    return std::clamp(parts_.pacer.when(requests), least,
-                      first_arrival_ + options_.flush_interval_max);
+  if (options_.beat.on) {
+    if (!std::exchange(beat_asked_, true)) ask_for_beat();
+    return beat_inline_ ? std::optional(first_arrival_) : std::nullopt;
   }
   return flushes_.size() == 0 ? least : first_arrival_ + options_.flush_interval_max;
 }
 
+void Batcher::ask_for_beat() {
+  const auto stored =
+      static_cast<std::size_t>(static_cast<double>(last_bytes_) * flushes_.stored_share());
+  beats_.ask({last_bytes_, stored, flushes_.uploader_of(stored)}, [this](bool is_inline) {
+    beat_inline_ = is_inline;
+    changed_.notify_all();
+  });
+}
+
+std::size_t Batcher::segment_bytes(std::size_t flush_bytes) const {
+  if (!options_.beat.on) return options_.segment_bytes;
+  return paid_segment_bytes(flush_bytes, flushes_.stored_share(), options_.segment_bytes);
+}
+
 std::size_t Batcher::inline_bytes_max() const {
   bool room = parts_.follower.state().inline_bytes_live() < kInlineBytesLiveMax;
-  return room ? std::min(options_.inline_bytes, kInlineBytesMax) : 0;
+  return room && beat_inline_.value_or(true) ? std::min(options_.inline_bytes, kInlineBytesMax) : 0;
 }
 
 rt::Task<void> Batcher::run() {
@@ -55,7 +67,7 @@ rt::Task<void> Batcher::run() {
     flushes_.advance();
     std::optional<MonoTime> end = window_end();
     if (!end) {
-      co_await changed_.wait();  // A batch, the end of a flight, or stop.
+      co_await changed_.wait();  // A batch, a beat, the end of a flight, or stop.
       continue;
     }
     if (parts_.loop.now() < *end) {
@@ -80,7 +92,10 @@ void Batcher::flush() {
   const MonoTime now = parts_.loop.now();
   const std::size_t bytes = std::exchange(queued_bytes_, 0);
   FlushPlan plan = plan_flush(std::exchange(queue_, {}),
-                              {inline_bytes_max(), options_.segment_bytes, kSpansPerCommandMax});
+                              {inline_bytes_max(), segment_bytes(bytes), kSpansPerCommandMax});
+  last_bytes_ = bytes;
+  beat_asked_ = false;
+  beat_inline_.reset();
   buffered_seconds_.observe(static_cast<std::uint64_t>((now - first_arrival_) / 1us));
   (plan.is_inline ? flushes_inline_ : flushes_segments_).add();
   std::size_t spans = 0;

@@ -1,7 +1,7 @@
 // Batcher: gathers batches of all partitions into flushes.
 //
-// A flush closes when its window ends (docs/design.md, "Produce"); engine/log/request_pacer.h sets
-// the window where requests cost money. Small flushes travel inside the log entry; larger ones
+// A flush closes when its window ends (docs/design.md, "Produce"), or at the next beat where
+// requests cost money. Small flushes travel inside the log entry; larger ones
 // become segments. flush_queue.h takes them from there.
 //
 // Tested in engine/cluster_engine_test.cc and engine/request_cost_test.cc.
@@ -9,15 +9,15 @@
 
 #include <vector>
 
-#include "engine/options.h"
 #include "engine/produce/flush_queue.h"
+#include "engine/sequencer/beat_keeper.h"
 
 namespace weir::engine {
 
 class Batcher {
  public:
   using Parts = FlushParts;
-  Batcher(Parts parts, const Options& options);
+  Batcher(Parts parts, BeatKeeper& beats);
   void set_refused(RefusedBatches* refused) { flushes_.set_refused(refused); }
   /// Call this right after each fold, and after a reload.
   void state_changed() { flushes_.state_changed(); }
@@ -35,12 +35,20 @@ class Batcher {
   std::string trouble() const { return flushes_.trouble(); }
 
  private:
-  std::optional<MonoTime> window_end() const;
+  std::optional<MonoTime> window_end();
+  void ask_for_beat();
+  std::size_t segment_bytes(std::size_t flush_bytes) const;
   std::size_t inline_bytes_max() const;
   void flush();
 
   Parts parts_;
   const Options& options_;
+  BeatKeeper& beats_;
+  bool beat_asked_ = false;
+  /// The beat has come, and says whether records may travel inline.
+  std::optional<bool> beat_inline_;
+  /// The last flush had this many bytes.
+  std::size_t last_bytes_ = 0;
   std::vector<QueuedBatch> queue_;
   std::size_t queued_bytes_ = 0;
   MonoTime first_arrival_{};

@@ -6,7 +6,8 @@
 #include "base/metrics.h"
 #include "engine/fetch/cache.h"
 #include "engine/log/proposer.h"
-#include "engine/log/request_pacer.h"
+#include "engine/log/roster.h"
+#include "engine/options.h"
 #include "objstore/object_store.h"
 #include "rt/workers.h"
 
@@ -17,7 +18,8 @@ struct FlushParts {
   objstore::ObjectStore& store;
   Follower& follower;
   Proposer& proposer;
-  RequestPacer& pacer;
+  Roster& roster;
+  const Options& options;
   Cache& cache;
   const api::TopicConfigs& configs;
   /// Without workers, compression runs on the loop.

@@ -1,6 +1,7 @@
 #include "engine/produce/flush_plan.h"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 #include "base/narrow.h"
@@ -11,6 +12,8 @@ namespace {
 
 /// Spans address bytes with 32 bits; a span stays far below.
 constexpr std::size_t kSpanBytesMax = 64u << 20;
+/// Records may compress worse than those before them, and their segment must still be of use.
+constexpr std::size_t kRawSegmentBytesMax = 256u << 20;
 
 bool continues(const PlannedSpan& planned, const QueuedBatch& batch) {
   const state::NewSpan& span = planned.span;
@@ -47,6 +50,14 @@ void append(PlannedSpan& planned, QueuedBatch batch) {
 std::int32_t sequence_after(std::int32_t first, std::int32_t records) {
   std::int64_t next = std::int64_t{first} + records;
   return narrow<std::int32_t>(next % (std::int64_t{INT32_MAX} + 1));
+}
+
+std::size_t paid_segment_bytes(std::size_t flush_bytes, double stored_share, std::size_t target) {
+  const double targets =
+      static_cast<double>(flush_bytes) * stored_share / static_cast<double>(target);
+  const auto segments =
+      targets <= 1 ? 1 : std::max<std::size_t>(2, static_cast<std::size_t>(std::ceil(targets / 4)));
+  return std::min((flush_bytes + segments - 1) / segments, std::max(target, kRawSegmentBytesMax));
 }
 
 FlushPlan plan_flush(std::vector<QueuedBatch> batches, const FlushLimits& limits) {

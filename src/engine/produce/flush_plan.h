@@ -43,6 +43,12 @@ struct FlushPlan {
 
 FlushPlan plan_flush(std::vector<QueuedBatch> batches, const FlushLimits& limits);
 
+/// Returns the size, as produced, at which to cut a flush for a store that charges for requests.
+/// `stored_share` of its bytes will be left after compression. It is one segment up to `target`
+/// stored bytes, then two of up to four times that, then as many of those as it takes: two small
+/// uploads side by side are faster than one, and three are dearer but no faster.
+std::size_t paid_segment_bytes(std::size_t flush_bytes, double stored_share, std::size_t target);
+
 /// Returns the sequence that follows `records` records from `first`: 2^31-1 is followed by 0.
 std::int32_t sequence_after(std::int32_t first, std::int32_t records);
 

@@ -89,5 +89,14 @@ TEST(FlushPlan, more_spans_than_a_command_may_hold_become_several_commands) {
   EXPECT_EQ(p.objects[2].spans.size(), 50u);
 }
 
+TEST(FlushPlanTest, a_paid_flush_is_cut_by_its_stored_size) {
+  constexpr std::size_t kMib = 1u << 20;
+  EXPECT_EQ(paid_segment_bytes(8 * kMib, 1, 8 * kMib), 8 * kMib);
+  EXPECT_EQ(paid_segment_bytes(40 * kMib, 0.17, 8 * kMib), 40 * kMib);
+  EXPECT_EQ(paid_segment_bytes(64 * kMib, 1, 8 * kMib), 32 * kMib);
+  EXPECT_EQ(paid_segment_bytes(90 * kMib, 1, 8 * kMib), 30 * kMib);
+  EXPECT_EQ(paid_segment_bytes(900 * kMib, 0.001, 8 * kMib), 256 * kMib);
+}
+
 }  // namespace
 }  // namespace weir::engine

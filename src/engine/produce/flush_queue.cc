@@ -4,7 +4,6 @@
 
 #include "base/narrow.h"
 #include "engine/produce/flush_compression.h"
-#include "engine/segment/segment.h"
 #include "engine/segment/stamp.h"
 
 namespace weir::engine {
@@ -47,7 +46,7 @@ Proposal segment_proposal(const PlannedObject& object, const UploadedSegment& se
   command.segment_writer = Uuid::from_bytes(segment.writer.view());
   command.segment_counter = narrow<std::int64_t>(segment.counter);
   command.segment_bytes = narrow<std::int64_t>(segment.bytes);
-  command.first_byte = kSegmentHeaderBytes;
+  command.first_byte = narrow<std::int64_t>(segment.first_byte);
   command.columns = columns_of(object);
   return make_proposal(command);
 }
@@ -82,6 +81,8 @@ struct FlushQueue::Object final : ProposalSink {
 
   FlushQueue& queue;
   PlannedObject planned;
+  /// The objects of one flush have the same number.
+  std::uint64_t flush = 0;
   Stage stage = Stage::to_upload;
   /// The store and the log borrow the object's bytes through this loan.
   Loan loan;
@@ -96,6 +97,7 @@ struct FlushQueue::Object final : ProposalSink {
 FlushQueue::FlushQueue(FlushParts parts, std::size_t uploads_max, rt::Event& changed)
     : parts_(parts),
       uploader_(parts),
+      packer_(parts, uploader_),
       uploads_max_(uploads_max),
       changed_(changed),
       scope_(parts.loop),
@@ -107,14 +109,25 @@ FlushQueue::FlushQueue(FlushParts parts, std::size_t uploads_max, rt::Event& cha
           "weir_produce_committed_seconds", "Time from proposing a flush to its fold", 1e-6)) {}
 
 void FlushQueue::add(FlushPlan plan) {
+  ++flushes_;
   auto closed = plan.is_inline ? nullptr : std::make_shared<MonoTime>(parts_.loop.now());
   for (PlannedObject& planned : plan.objects) {
     Object& object = *objects_.emplace_back(std::make_shared<Object>(*this, std::move(planned)));
     object.closed = closed;
+    object.flush = flushes_;
     if (!plan.is_inline) continue;
     object.loan = Loan(stored_bytes_of(object.planned));
     object.stage = Stage::ready;
   }
+}
+
+void FlushQueue::stop() {
+  uploader_.stop();
+  packer_.stop();
+}
+
+Incarnation FlushQueue::uploader_of(std::size_t stored_bytes) const {
+  return packer_.packer_for(stored_bytes).value_or(parts_.proposer.incarnation());
 }
 
 std::size_t FlushQueue::bytes() const {
@@ -148,6 +161,11 @@ void FlushQueue::state_changed() {
 void FlushQueue::advance() {
   const bool registered = parts_.follower.state().is_registered(parts_.proposer.incarnation());
   bool its_turn = true;
+  // Where entries cost money, the segments of a flush wait for each other and share one.
+  const auto unready = std::ranges::find_if(
+      objects_, [](const auto& object) { return object->stage < Stage::ready; });
+  const std::uint64_t waiting =
+      parts_.options.beat.on && unready != objects_.end() ? (*unready)->flush : 0;
   for (const std::shared_ptr<Object>& object : objects_) {
     if (object->stage == Stage::ready && registered && !usable(*object)) {
       scope_.spawn(uploader_.discard(*object->segment));
@@ -156,7 +174,8 @@ void FlushQueue::advance() {
         fail_all(*object, {ErrorCode::timed_out, "the store took too long for a segment"});
     }
     if (object->stage == Stage::to_upload && uploads_ < uploads_max_) scope_.spawn(upload(object));
-    if (object->stage == Stage::ready && its_turn && usable(*object)) propose(object);
+    if (object->stage == Stage::ready && its_turn && object->flush != waiting && usable(*object))
+      propose(object);
     its_turn = its_turn && object->stage >= Stage::proposed;
   }
   forget_answered();
@@ -169,6 +188,7 @@ rt::Task<void> FlushQueue::drain(MonoTime give_up) {
     advance();
   }
   co_await scope_.join();
+  co_await packer_.join();
   for (const std::shared_ptr<Object>& object : objects_) {
     if (object->stage < Stage::proposed)
       fail_all(*object, {ErrorCode::cancelled, "the broker is stopping"});
@@ -185,7 +205,9 @@ rt::Task<void> FlushQueue::upload(std::shared_ptr<Object> object) {
                              object->planned);
     object->loan = Loan(stored_bytes_of(object->planned));
   }
-  auto uploaded = co_await uploader_.upload(object->planned, object->loan);
+  const std::size_t stored_bytes = object->loan.lend().size();
+  stored_share_ = static_cast<double>(stored_bytes) / static_cast<double>(object->planned.bytes);
+  auto uploaded = co_await store(*object, stored_bytes);
   --uploads_;
   if (auto closed = std::move(object->closed); closed.use_count() == 1)
     uploaded_seconds_.observe(micros(parts_.loop.now() - *closed));
@@ -195,6 +217,17 @@ rt::Task<void> FlushQueue::upload(std::shared_ptr<Object> object) {
   else
     fail_all(*object, uploaded.error());
   changed_.notify_all();
+}
+
+rt::Task<Result<UploadedSegment>> FlushQueue::store(const Object& object,
+                                                    std::size_t stored_bytes) {
+  Regions regions = regions_of(parts_.follower.state(), object.planned, object.loan.lend());
+  // A packer that is far behind would date its next segment too early again.
+  const auto packer = object.segment ? std::nullopt : packer_.packer_for(stored_bytes);
+  if (packer) {
+    if (auto packed = co_await packer_.pack(*packer, regions)) co_return packed;
+  }
+  co_return co_await uploader_.upload(std::move(regions));
 }
 
 void FlushQueue::propose(const std::shared_ptr<Object>& object) {

@@ -15,6 +15,7 @@
 #include <memory>
 
 #include "engine/produce/flush_uploader.h"
+#include "engine/produce/packer.h"
 #include "rt/scope.h"
 
 namespace weir::engine {
@@ -38,7 +39,7 @@ class FlushQueue {
   void advance();
   /// Call this right after each fold, and after a reload.
   void state_changed();
-  void stop() { uploader_.stop(); }
+  void stop();
   /// Advances until all objects are answered, or until `give_up`.
   rt::Task<void> drain(MonoTime give_up);
 
@@ -46,11 +47,16 @@ class FlushQueue {
   std::size_t size() const { return objects_.size(); }
   std::size_t bytes() const;
   std::string trouble() const { return uploader_.trouble(); }
+  /// Returns what share of the last segment's records was left after compression.
+  double stored_share() const { return stored_share_; }
+  /// Returns the broker that would upload a flush of this stored size.
+  Incarnation uploader_of(std::size_t stored_bytes) const;
 
  private:
   struct Object;
   bool usable(const Object& object) const;
   rt::Task<void> upload(std::shared_ptr<Object> object);
+  rt::Task<Result<UploadedSegment>> store(const Object& object, std::size_t stored_bytes);
   void propose(const std::shared_ptr<Object>& object);
   void committed(Object& object, const state::CommandOutcome& outcome);
   void answer_span(PlannedSpan span, const state::ItemOutcome& outcome);
@@ -59,6 +65,9 @@ class FlushQueue {
 
   FlushParts parts_;
   FlushUploader uploader_;
+  Packer packer_;
+  std::uint64_t flushes_ = 0;
+  double stored_share_ = 1;
   std::size_t uploads_max_;
   std::size_t uploads_ = 0;
   rt::Event& changed_;

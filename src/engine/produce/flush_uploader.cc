@@ -3,7 +3,6 @@
 #include "base/narrow.h"
 #include "codec/crc32c.h"
 #include "engine/limits.h"
-#include "engine/segment/segment.h"
 #include "record/batch_view.h"
 
 namespace weir::engine {
@@ -31,15 +30,13 @@ std::string name_of(const UploadedSegment& segment) {
 
 }  // namespace
 
-rt::Task<Result<UploadedSegment>> FlushUploader::upload(const PlannedObject& object,
-                                                        const Loan& regions) {
+rt::Task<Result<UploadedSegment>> FlushUploader::upload(Regions regions) {
   for (int attempt = 1;; ++attempt) {
     // The header names the writer, who may have registered anew since the attempt before.
-    BytesChain body = encode_object(object, regions.lend());
+    BytesChain body = encode(regions);
     const UploadedSegment segment{parts_.follower.state().position().value_or(Position(0)),
                                   parts_.proposer.incarnation(),
                                   parts_.proposer.next_object_number(), body.size()};
-    parts_.pacer.spend(1);
     if (under_way_++ == 0) last_progress_ = parts_.loop.now();
     auto put = co_await parts_.store.put(name_of(segment), std::move(body));
     --under_way_;
@@ -59,6 +56,7 @@ rt::Task<Result<UploadedSegment>> FlushUploader::upload(const PlannedObject& obj
 }
 
 rt::Task<void> FlushUploader::discard(UploadedSegment segment) {
+  if (segment.shared) co_return;
   std::vector<std::string> names{name_of(segment)};
   std::ignore = co_await parts_.store.remove(std::move(names));
 }
@@ -73,12 +71,16 @@ std::string FlushUploader::trouble() const {
   return {};
 }
 
-BytesChain FlushUploader::encode_object(const PlannedObject& object, const BytesChain& data) const {
+BytesChain FlushUploader::encode(Regions regions) const {
   const state::State& state = parts_.follower.state();
   SegmentHeader header;
   header.cluster_tag = state::cluster_tag_of(state.cluster_id());
   header.writer = parts_.proposer.incarnation();
   header.level = state.level();
+  return encode_segment(header, std::move(regions.described), regions.data);
+}
+
+Regions regions_of(const state::State& state, const PlannedObject& object, BytesChain data) {
   std::vector<SegmentRegion> regions;
   regions.reserve(object.spans.size());
   for (const PlannedSpan& planned : object.spans) {
@@ -104,7 +106,7 @@ BytesChain FlushUploader::encode_object(const PlannedObject& object, const Bytes
     }
     regions.push_back(std::move(region));
   }
-  return encode_segment(header, std::move(regions), data);
+  return {std::move(regions), std::move(data)};
 }
 
 }  // namespace weir::engine

@@ -7,10 +7,12 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "engine/log/store_trouble.h"
 #include "engine/produce/flush_parts.h"
 #include "engine/produce/flush_plan.h"
+#include "engine/segment/segment.h"
 
 namespace weir::engine {
 
@@ -20,16 +22,31 @@ struct UploadedSegment {
   Incarnation writer;
   std::uint64_t counter = 0;
   std::uint64_t bytes = 0;
+  /// The regions of one object begin here.
+  std::uint64_t first_byte = kSegmentHeaderBytes;
+  /// Other brokers may have regions in the segment too.
+  bool shared = false;
 };
+
+/// What a segment is made of: regions as its footer describes them, and their bytes back to back.
+struct Regions {
+  std::vector<SegmentRegion> described;
+  BytesChain data;
+};
+
+/// `data` holds the stored bytes of the object's spans.
+Regions regions_of(const state::State& state, const PlannedObject& object, BytesChain data);
 
 class FlushUploader {
  public:
   explicit FlushUploader(FlushParts parts) : parts_(parts) {}
 
-  /// `regions` holds the stored bytes of the spans of `object`; both outlive the task. The store
-  /// may go on reading what it borrowed after the task has ended.
-  rt::Task<Result<UploadedSegment>> upload(const PlannedObject& object, const Loan& regions);
-  /// Removes a segment that no command names or ever will. If that fails, it stays as an orphan.
+  /// The store may go on reading the regions' bytes after the task has ended.
+  rt::Task<Result<UploadedSegment>> upload(Regions regions);
+  /// Makes the regions a segment of this broker.
+  BytesChain encode(Regions regions) const;
+  /// Removes a segment that no command of this broker names or ever will. If that fails, or the
+  /// segment is shared, it stays as an orphan.
   rt::Task<void> discard(UploadedSegment segment);
   /// From now on a failed upload is not repeated.
   void stop() { stopping_ = true; }
@@ -37,8 +54,6 @@ class FlushUploader {
   std::string trouble() const;
 
  private:
-  BytesChain encode_object(const PlannedObject& object, const BytesChain& data) const;
-
   FlushParts parts_;
   StoreTrouble trouble_;
   bool stopping_ = false;

@@ -50,7 +50,7 @@ SharedBytes header_bytes(const SegmentHeader& header) {
   return bytes;
 }
 
-/// Topics in a table, then one column set per region; a topic's regions follow each other.
+/// Topics in a table, then one column set per region.
 SharedBytes footer_bytes(const std::vector<SegmentRegion>& regions) {
   std::map<TopicId, std::uint64_t> topics;
   for (const SegmentRegion& r : regions) topics.emplace(r.at.topic, 0);

@@ -1,0 +1,140 @@
+#include "engine/sequencer/sequencer.h"
+
+#include <algorithm>
+
+#include "base/narrow.h"
+
+namespace weir::engine {
+
+namespace {
+/// Brokers that write for themselves share the entries of one beat, but none waits longer.
+constexpr Duration kRivalGapMax = 1500ms;
+}  // namespace
+
+Sequencer::Sequencer(SequencerParts parts)
+    : parts_(parts),
+      choice_(parts, timing_),
+      relay_(parts),
+      desk_(parts, choice_, relay_),
+      sender_(parts, choice_, relay_),
+      beats_(parts, choice_, timing_),
+      is_sequencer_(parts.metrics.gauge(
+          "weir_sequencer", "1 if this broker takes itself for the one that writes for all")) {
+  parts.writer.attach(*this);
+}
+
+void Sequencer::will_leave() {
+  choice_.will_leave();
+  desk_.check_ability();
+  parts_.writer.wake();
+}
+
+void Sequencer::stop() {
+  will_leave();
+  sender_.stop();
+  beats_.stop();
+  relay_.stop();
+}
+
+rt::Task<void> Sequencer::join() {
+  co_await sender_.join();
+  co_await beats_.join();
+  co_await relay_.join();
+}
+
+void Sequencer::on_folded(const state::EntryView& entry) {
+  const Incarnation writer = entry.header.writer;
+  const Incarnation self = parts_.roster.self();
+  if (writer == self) relay_.push(entry);
+  desk_.state_changed();
+  if (!parts_.options.beat.on) return;
+  // What was written before this broker registered is history, and a broker that registers or
+  // leaves writes that one entry and no more.
+  const state::State& state = parts_.follower.state();
+  const state::BrokerState* broker = state.broker(writer);
+  if (writer != self && state.is_registered(self) && broker &&
+      broker->registered != entry.header.position)
+    timing_.note_rival(writer, parts_.loop.now());
+  choice_.note_entry_of(writer);
+  is_sequencer_.set(choice_.applies() && !choice_.other() ? 1 : 0);
+}
+
+rt::Task<bool> Sequencer::follow_tail() {
+  const std::optional<Incarnation> sequencer = choice_.other();
+  co_return sequencer&& co_await relay_.follow_tail_of(*sequencer);
+}
+
+bool Sequencer::writes_for_all() const {
+  return choice_.applies() &&
+         parts_.roster.linked().size() == parts_.follower.state().brokers().size();
+}
+
+std::vector<OfferDesk::Waiting> Sequencer::waiting(bool with_own) const {
+  const CommandQueue& queue = parts_.queue;
+  std::vector<OfferDesk::Waiting> all;
+  if (!queue.offers_are_empty()) all = desk_.waiting();
+  if (with_own) all.push_back({queue.incarnation(), queue.waits_since(), queue.records_since()});
+  return all;
+}
+
+EntryTiming::Pace Sequencer::pace() const {
+  const BeatOptions& options = parts_.options.beat;
+  const Beat& beat = beats_.beat();
+  if (options.requests_per_second > 0) return {beat.length(), options.gathering, true};
+  if (!options.entries_cost) return {.gathering = options.gathering};
+  const Duration gap = options.inline_length.value_or(std::min(beat.length(), kSharedBeatMax));
+  const auto rivals = narrow<std::int64_t>(timing_.rivals(parts_.loop.now()));
+  return {std::min(gap * (rivals + 1), kRivalGapMax), options.gathering,
+          rivals > 0 && beat.is_inline()};
+}
+
+std::optional<MonoTime> Sequencer::next_entry() {
+  const bool own = parts_.writer.has_own_work() && !sender_.hand_on();
+  if (!parts_.options.beat.on && own) return parts_.loop.now();
+  const std::vector<OfferDesk::Waiting> all = waiting(own);
+  if (all.empty()) return std::nullopt;
+  EntryTiming::Waiting records;
+  std::size_t takers_here = 0;
+  for (const OfferDesk::Waiting& each : all) {
+    if (!each.records_since) continue;
+    if (!records.records_since || each.records_since < records.records_since)
+      records.records_since = each.records_since;
+    takers_here += beats_.beat().takers().count(each.owner);
+  }
+  records.all_records_here = takers_here == beats_.beat().takers().size();
+  return std::max(timing_.due(records, pace()), desk_.expects_until());
+}
+
+/// Who has waited longest goes first, so a broker that a full entry left out leads the next one.
+std::vector<Offer> Sequencer::begin_entry() {
+  std::vector<Offer> offers;
+  if (!parts_.options.beat.on && desk_.waiting().empty()) {
+    offers.push_back(parts_.queue.offer());
+    return offers;
+  }
+  timing_.note_start(parts_.loop.now(), pace().gap);
+  std::vector<OfferDesk::Waiting> all = waiting(parts_.writer.has_own_work());
+  std::ranges::stable_sort(all, {}, &OfferDesk::Waiting::since);
+  for (const OfferDesk::Waiting& each : all) {
+    if (each.owner == parts_.queue.incarnation())
+      offers.push_back(parts_.queue.offer());
+    else
+      desk_.append_offers(each.owner, offers);
+  }
+  return offers;
+}
+
+void Sequencer::end_entry(Ending ending) {
+  if (ending == Ending::failed) {
+    choice_.note_failure(parts_.roster.self(), {});
+    desk_.check_ability();
+    parts_.writer.wake();
+  } else if (parts_.options.beat.on && parts_.options.beat.entries_cost) {
+    if (ending == Ending::won)
+      timing_.note_win(parts_.loop.now(), parts_.random);
+    else
+      timing_.note_loss(parts_.loop.now(), parts_.random);
+  }
+}
+
+}  // namespace weir::engine
