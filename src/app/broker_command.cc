@@ -31,9 +31,16 @@ constexpr OptionSpec kOptions[] = {
      .from_environment = true},
     {.name = "advertise",
      .value_name = "[NAME=]HOST:PORT",
-     .help = "What clients are told to connect to, for the listener NAME.",
+     .help = "What clients are told to connect to, for the listener NAME. With the name peer, what "
+             "other brokers connect to for --peer.",
      .fallback_note = "the bound address; this machine's name where that is *",
      .repeat = Repeat::list,
+     .from_environment = true},
+    {.name = "peer",
+     .value_name = "HOST:PORT|off",
+     .help = "Accept the other brokers of the cluster here. Without links, a cluster is slower and "
+             "asks its store more.",
+     .fallback_note = "any free port, on loopback unless both the log and the clients are remote",
      .from_environment = true},
     {.name = "admin",
      .value_name = "[https://]HOST:PORT|off",

@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "api/peer_endpoint.h"
 #include "app/machine.h"
 #include "app/security.h"
 #include "app/tls_settings.h"
@@ -82,13 +83,13 @@ Result<void> check_kafka_options(const BrokerOptions& options) {
   return {};
 }
 
+}  // namespace
+
 std::string host_name() {
   std::array<char, 256> name{};
   if (::gethostname(name.data(), name.size() - 1) != 0 || name[0] == 0) return "localhost";
   return name.data();
 }
-
-}  // namespace
 
 Result<void> check_setup(const BrokerOptions& options, Logger& logger) {
   WEIR_TRY(check_kafka_options(options));
@@ -112,6 +113,14 @@ broker::config::StaticValues kafka_values(const BrokerOptions& options) {
   return values;
 }
 
+std::string client_addresses(const std::vector<api::BrokerEndpoint>& endpoints) {
+  std::string text;
+  for (const api::BrokerEndpoint& at : endpoints)
+    if (!api::is_peer(at))
+      text += (text.empty() ? "" : ",") + at.host + ":" + std::to_string(at.port);
+  return text;
+}
+
 admin::Door admin_door(const BrokerOptions& options) {
   admin::Door door{.access = options.admin_access, .hosts = options.admin_hosts};
   door.hosts.insert(door.hosts.end(), {host_name(), options.admin->host});
@@ -125,8 +134,7 @@ api::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption
   const AdvertiseOption* advertised = options.advertised(listen);
   rt::Endpoint at = advertised ? advertised->at : rt::Endpoint{listen.at.host, bound.port};
   if (at.port == 0) at.port = bound.port;
-  if (at.host.empty() || at.host == "*" || at.host == "0.0.0.0" || at.host == "::")
-    at.host = host_name();
+  if (means_all_addresses(at.host)) at.host = host_name();
   return {listen.name, std::string(to_string(listen.protocol)), at.host, at.port};
 }
 

@@ -15,6 +15,7 @@ namespace weir::app {
 /// invalid_argument, with what to do.
 Result<void> check_setup(const BrokerOptions& options, Logger& logger);
 
+std::string host_name();
 /// Returns the bytes of `--memory`, or its default.
 std::uint64_t memory_of(const BrokerOptions& options);
 broker::config::StaticValues kafka_values(const BrokerOptions& options);
@@ -24,6 +25,9 @@ broker::config::StaticValues kafka_values(const BrokerOptions& options);
 /// machines share ("localhost") would let the brokers of two machines displace each other.
 api::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption& listen,
                                 const rt::Endpoint& bound);
+
+/// Lists the addresses that clients are told, with commas between them.
+std::string client_addresses(const std::vector<api::BrokerEndpoint>& endpoints);
 
 /// Returns who may read the admin pages, and by which names. It has no judge yet.
 admin::Door admin_door(const BrokerOptions& options);

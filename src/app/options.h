@@ -30,6 +30,10 @@ inline bool has_tls(Protocol protocol) {
   return protocol == Protocol::ssl || protocol == Protocol::sasl_ssl;
 }
 
+inline bool means_all_addresses(std::string_view host) {
+  return host.empty() || host == "*" || host == "0.0.0.0" || host == "::";
+}
+
 struct ListenOption {
   /// The name is unique. It defaults to the protocol in capitals.
   std::string name;
@@ -43,6 +47,13 @@ struct AdvertiseOption {
   /// Names the listener that this address stands for.
   std::string listener;
   rt::Endpoint at;
+};
+
+/// `--peer`, and `--advertise peer=`. What is empty is chosen as app/peer_address.h says.
+struct PeerOptions {
+  bool off = false;
+  std::optional<rt::Endpoint> at = {};
+  std::optional<rt::Endpoint> advertised = {};
 };
 
 /// The options `--tls-…`. All but the password and `client_auth` are paths.
@@ -70,6 +81,7 @@ struct BrokerOptions {
   std::optional<std::string> log_url;
   std::vector<ListenOption> listen;
   std::vector<AdvertiseOption> advertise;
+  PeerOptions peer;
   /// Without an address, no admin pages are served.
   std::optional<rt::Endpoint> admin;
   /// With this password, the user `admin` is created in a cluster that has never had a user.

@@ -44,6 +44,32 @@ class OptionsTest : public testing::Test {
   ProcessInputs inputs_;
 };
 
+TEST_F(OptionsTest, the_peer_address_is_no_listener_for_clients) {
+  const BrokerOptions broker = options({"--peer", ":9094", "--advertise", "peer=inner:1", "--set",
+                                        "advertised.listeners=PLAINTEXT://outer:2"})
+                                   .value();
+  EXPECT_EQ(broker.peer.at->port, 9094);
+  EXPECT_EQ(broker.peer.advertised, (rt::Endpoint{"inner", 1}));
+  EXPECT_EQ(broker.advertised(broker.listen.at(0))->at, (rt::Endpoint{"outer", 2}));
+  EXPECT_TRUE(options({"--peer", "off"}).value().peer.off);
+}
+
+TEST_F(OptionsTest, a_listener_for_clients_may_be_named_peer) {
+  const BrokerOptions broker = options({"--listen", "peer=:1", "--advertise", "peer=outer:2",
+                                        "--peer", ":3", "--advertise", "@peer=inner:4"})
+                                   .value();
+  EXPECT_EQ(broker.advertised(broker.listen.at(0))->at, (rt::Endpoint{"outer", 2}));
+  EXPECT_EQ(broker.peer.advertised, (rt::Endpoint{"inner", 4}));
+}
+
+TEST_F(OptionsTest, a_wrong_peer_address_says_what_to_do) {
+  EXPECT_TRUE(error({"--peer", "nowhere"}).starts_with("--peer"));
+  EXPECT_TRUE(error({"--advertise", "peer=h:1"}).contains("give --peer HOST:PORT"));
+  EXPECT_TRUE(error({"--peer", ":1", "--advertise", "peer=0.0.0.0:1"}).contains("is no address"));
+  EXPECT_TRUE(error({"--peer", ":1", "--advertise", "peer=a:1", "--advertise", "peer=b:1"})
+                  .contains("second"));
+}
+
 TEST_F(OptionsTest, listeners_come_from_a_file_of_kafka_unless_weirs_option_names_them) {
   write_file(
       "server.properties",

@@ -1,7 +1,9 @@
-// The listeners and the admin address of a broker, from weir's options or from Kafka's.
+// The listeners, the peer and the admin address of a broker, from weir's options or from Kafka's.
 // Tests: options_test.cc.
 #include <algorithm>
+#include <utility>
 
+#include "api/peer_endpoint.h"
 #include "app/option_reading.h"
 #include "broker/config/config_def.h"
 #include "client/bootstrap.h"
@@ -91,6 +93,36 @@ Result<void> read_advertised(const std::vector<cli::Setting>& settings, BrokerOp
       return wrong(setting, "is no address that a client could connect to");
     advertise.at = std::move(*endpoint);
     options.advertise.push_back(std::move(advertise));
+  }
+  return {};
+}
+
+/// Takes the peer address out of `advertise`. A listener for clients that is named peer keeps that
+/// name, and the name in the registration is always understood.
+Result<void> read_peer(const cli::Settings& settings, std::vector<cli::Setting>& advertise,
+                       BrokerOptions& options) {
+  PeerOptions& peer = options.peer;
+  peer.off = text_of(settings, "peer") == "off";
+  if (settings.has("peer") && !peer.off) {
+    Result<rt::Endpoint> at = client::parse_endpoint(settings.text("peer"));
+    if (!at) return with_context(at.error(), settings.one("peer").source);
+    peer.at = std::move(*at);
+  }
+  const bool name_taken = std::ranges::count(options.listen, "peer", &ListenOption::name) > 0;
+  for (const cli::Setting& setting : std::exchange(advertise, {})) {
+    std::string_view text = setting.text;
+    const std::string name = take_name(text);
+    if (name != api::kPeerListener && (name != "peer" || name_taken)) {
+      advertise.push_back(setting);
+      continue;
+    }
+    if (!peer.at) return wrong(setting, "needs the port that it leads to; give --peer HOST:PORT");
+    if (peer.advertised) return wrong(setting, "is a second advertised address of --peer");
+    Result<rt::Endpoint> at = client::parse_endpoint(text);
+    if (!at) return with_context(at.error(), setting.source);
+    if (means_all_addresses(at->host))
+      return wrong(setting, "is no address that a broker could connect to");
+    peer.advertised = std::move(*at);
   }
   return {};
 }
@@ -205,8 +237,9 @@ Result<void> read_ports(const cli::Settings& settings, BrokerOptions& options) {
     if (!of_kafka->empty()) listen = std::move(*of_kafka);
   }
   WEIR_TRY(read_listeners(listen, options));
-  WEIR_TRY(read_advertised(
-      settings.has("advertise") ? settings.all("advertise") : kafka_advertised(options), options));
+  std::vector<cli::Setting> advertise = settings.all("advertise");
+  WEIR_TRY(read_peer(settings, advertise, options));
+  WEIR_TRY(read_advertised(advertise.empty() ? kafka_advertised(options) : advertise, options));
   WEIR_TRY(read_admin(settings, options));
   return read_tls(settings, options);
 }

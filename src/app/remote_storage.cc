@@ -212,6 +212,13 @@ rt::Task<Result<void>> RemoteStorage::start(MonoTime deadline, Access access) {
   co_return Result<void>();
 }
 
+rt::Task<std::string> RemoteStorage::local_address() {
+  co_await rt::resume_on(running_->client->loop());
+  std::string address = running_->client->local_address();
+  co_await rt::resume_on(running_->parts.loop);
+  co_return address;
+}
+
 rt::Task<void> RemoteStorage::cut() {
   co_await rt::resume_on(running_->client->loop());
   co_await running_->client->stop();

@@ -49,6 +49,8 @@ class RemoteStorage {
   /// Checks by `deadline` that the store can be reached and, with write access, that it keeps its
   /// promises (objstore/probe.h). A read-only check writes nothing. Errors are worded for people.
   rt::Task<Result<void>> start(MonoTime deadline, Access access);
+  /// Returns this machine's address on its connections to the store. Call it after `start`.
+  rt::Task<std::string> local_address();
   /// Ends the requests that are under way, and refuses later ones: for a broker that must stop
   /// while its store does not answer. Before the end of `stop`.
   rt::Task<void> cut();

@@ -15,6 +15,7 @@
 #include "app/file_limit.h"
 #include "app/lanes.h"
 #include "app/machine.h"
+#include "app/peer_port.h"
 #include "app/ring_dump.h"
 #include "app/security.h"
 #include "app/start_retry.h"
@@ -114,6 +115,7 @@ class BrokerProcess {
   Lanes lanes_{loop_, options_.lanes.value_or(lanes_default())};
   std::vector<broker::BoundListener> bound_;
   std::vector<ReadyListener> ready_;
+  PeerPort peer_port_{{loop_, network_, logger_, metrics_}, options_.peer, memory_.bytes()};
   std::unique_ptr<Storage> storage_;
   engine::PeerWatch peers_;
   std::unique_ptr<engine::ClusterEngine> engine_;
@@ -152,7 +154,7 @@ Result<void> BrokerProcess::bind() {
     engine_options_.endpoints.push_back(endpoint_of(options_, options_.listen[i], at));
     ready_.push_back({options_.listen[i].protocol, at});
   }
-  return {};
+  return peer_port_.bind();
 }
 
 /// Before the store is touched: a port that is taken leaves nothing behind, and a long replay or a
@@ -162,7 +164,7 @@ Result<void> BrokerProcess::start_admin() {
   admin::AdminSources sources{
       .metrics = metrics_,
       .pools = {&memory_.in.pool(), &memory_.flush, &memory_.cache, &memory_.out.pool(),
-                &memory_.decode.pool(), &memory_.work.pool()},
+                &memory_.decode.pool(), &memory_.work.pool(), &peer_port_.pool()},
       .start_trouble = [this] { return start_trouble(); },
       .door = admin_door(options_),
       .tls = certificates_.of_admin()};
@@ -216,6 +218,8 @@ rt::Task<Result<void>> BrokerProcess::start() {
   WEIR_CO_TRY(start_admin());
   WEIR_CO_TRY(open_storage());
   WEIR_CO_TRY(co_await retry_.run(kReachMax, [this](MonoTime by) { return storage_->start(by); }));
+  WEIR_CO_TRY(co_await peer_port_.open(*storage_, ready_, engine_options_.endpoints));
+  peers_.use_links(peer_port_.mesh());
   engine_ = std::make_unique<engine::ClusterEngine>(
       engine::ClusterEngine::Parts{
           .loop = loop_,
@@ -231,7 +235,8 @@ rt::Task<Result<void>> BrokerProcess::start() {
           .maintenance_store = &storage_->store(objstore::RequestClass::maintenance),
           .maintenance_log = &storage_->maintenance_log(),
           .workers = &workers_,
-          .peers = storage_->witness() ? nullptr : &peers_},
+          .peers = storage_->witness() ? nullptr : &peers_,
+          .mesh = peer_port_.mesh()},
       engine_options_);
   set_ring_to_dump(&engine_->decisions());
   if (admin_) admin_->add_ring(engine_->decisions());
@@ -254,16 +259,12 @@ rt::Task<Result<void>> BrokerProcess::start() {
 
 void BrokerProcess::print_ready() {
   serving_ = true;
-  std::string addresses;
-  for (const api::BrokerEndpoint& endpoint : engine_options_.endpoints)
-    addresses +=
-        (addresses.empty() ? "" : ",") + endpoint.host + ":" + std::to_string(endpoint.port);
   logger_.info("serving", {{"version", version_},
                            {"store", storage_->store().describe()},
                            {"cluster_id", engine_->catalog().cluster_id()},
                            {"new_cluster", engine_->founded() ? "yes" : "no"},
                            {"connections_max", server_options_.capacity},
-                           {"advertise", addresses}});
+                           {"advertise", client_addresses(engine_options_.endpoints)}});
   std::optional<rt::Endpoint> admin;
   if (admin_) admin = admin_->local();
   std::string line = ready_line(ready_, admin, options_.admin_tls ? "https" : "http") + "\n";

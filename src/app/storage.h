@@ -75,6 +75,11 @@ class Storage {
   commitlog::CommitLog& maintenance_log() { return maintenance_log_ ? *maintenance_log_ : *log_; }
   /// Returns the lock files that prove a broker's death, or null if the log is not in a directory.
   engine::LockFileWitness* witness() { return witness_.get(); }
+  /// Returns the bucket that holds the log, or null if it is in a directory or in memory.
+  RemoteStorage* bucket_of_log() {
+    if (remote_log_) return remote_log_.get();
+    return witness_ ? nullptr : remote_store_.get();
+  }
   std::size_t remote_stores() const { return (remote_store_ ? 1u : 0u) + (remote_log_ ? 1u : 0u); }
   /// Returns the disks of the directories that are written to.
   const std::vector<Disk>& disks() const { return disks_; }

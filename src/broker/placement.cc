@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/peer_endpoint.h"
 #include "api/preferred_broker.h"
 #include "base/ensure.h"
 
@@ -25,6 +26,7 @@ const api::BrokerInfo* Placement::shared_self() const {
 VisibleBroker Placement::visible(const api::BrokerInfo& broker) const {
   VisibleBroker out{.id = broker.node_id, .rack = broker.zone};
   for (const api::BrokerEndpoint& endpoint : broker.endpoints) {
+    if (api::is_peer(endpoint)) continue;
     const bool right = endpoint.listener == listener_;
     // A broker without that listener is better named by another address than not at all.
     if (!right && !out.host.empty()) continue;

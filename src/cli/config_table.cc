@@ -31,6 +31,9 @@ constexpr CommandSpec kAlterConfigs = with_one(
 constexpr CommandSpec kListBrokers = {
     .path = "broker list",
     .summary = "List the live brokers.",
+    .description =
+        "PEER is where a broker takes calls of the others. Notes say what keeps the\nbrokers from "
+        "sharing one sequencer.",
     .examples = "weir broker list\nweir broker list --output json | jq -r .zone"};
 constexpr CommandSpec kDescribeFeatures = {
     .path = "feature describe",

@@ -153,6 +153,29 @@ rt::Task<Result<ClusterDescription>> AdminClient::describe_cluster(MonoTime dead
   co_return out;
 }
 
+rt::Task<Result<std::map<NodeId, std::string>>> AdminClient::describe_peer_addresses(
+    std::vector<BrokerMetadata> brokers, MonoTime deadline) {
+  const std::string key = "weir.peer.address";
+  wire::DescribeConfigsRequest request;
+  std::map<std::string, NodeId> asked;
+  for (const BrokerMetadata& broker : brokers) {
+    auto& resource = request.resources.emplace_back();
+    resource.resource_type = static_cast<std::int8_t>(ConfigTarget::Kind::broker);
+    resource.resource_name = std::to_string(broker.id.value);
+    resource.configuration_keys = std::vector{key};
+    asked.emplace(resource.resource_name, broker.id);
+  }
+  Result<wire::DescribeConfigsResponse> answer = co_await call(std::move(request), deadline);
+  if (!answer) co_return std::unexpected(answer.error());
+  std::map<NodeId, std::string> addresses;
+  for (const auto& result : answer->results)
+    for (const auto& config : result.configs)
+      if (const auto node = asked.find(result.resource_name);
+          node != asked.end() && config.name == key)
+        addresses[node->second] = config.value.value_or("");
+  co_return addresses;
+}
+
 rt::Task<Result<void>> AdminClient::alter_configs(ConfigTarget target,
                                                   std::vector<ConfigChange> changes,
                                                   MonoTime deadline) {

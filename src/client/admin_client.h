@@ -6,6 +6,7 @@
 // Tests: client_test.cc.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -80,6 +81,10 @@ class AdminClient {
                                                               MonoTime deadline);
   /// Lists the live brokers with their zones. Errors: those of a call.
   rt::Task<Result<ClusterDescription>> describe_cluster(MonoTime deadline);
+  /// Tells where each of the brokers takes calls of the others, or "" if it takes none. One that is
+  /// missing is not known to the cluster, or we may not see its configs. Errors: those of a call.
+  rt::Task<Result<std::map<NodeId, std::string>>> describe_peer_addresses(
+      std::vector<BrokerMetadata> brokers, MonoTime deadline);
   rt::Task<Result<void>> alter_configs(ConfigTarget target, std::vector<ConfigChange> changes,
                                        MonoTime deadline);
   /// Lists the features. If a broker is named, it is asked only once. Errors: those of a call.

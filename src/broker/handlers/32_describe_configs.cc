@@ -8,9 +8,10 @@
 // and groups; the last two need not exist. The broker "" lists what is set for all brokers.
 // Passwords are never sent. Everything is said after a barrier, so a change shows at once on every
 // broker. A resource named twice is described once. Without memory for it, the answer is
-// POLICY_VIOLATION.
+// POLICY_VIOLATION. A broker's `weir.peer.address` is told only to those who name it.
 #include <algorithm>
 
+#include "api/peer_endpoint.h"
 #include "broker/config/group_settings.h"
 #include "broker/error_map.h"
 #include "broker/handlers/config_resources.h"
@@ -104,6 +105,20 @@ void add_node_id(std::optional<NodeId> node, const config::ConfigDef& def,
                 {def.name, std::to_string(node->value), config::Source::static_broker});
 }
 
+/// This is no option that could be set, so tools that copy all configs must not see it.
+void add_peer_address(const api::BrokerInfo& broker, const Asked& asked,
+                      Response::DescribeConfigsResult& out) {
+  constexpr std::string_view kName = "weir.peer.address";
+  if (asks_all(asked) || !is_asked(asked, kName)) return;
+  Row& row = out.configs.emplace_back();
+  row.name = kName;
+  row.read_only = true;
+  row.config_source = static_cast<std::int8_t>(config::Source::static_broker);
+  row.value.reset();
+  if (const api::BrokerEndpoint* at = api::peer_endpoint_of(broker))
+    row.value = rt::Endpoint{at->host, at->port}.text();
+}
+
 void describe_broker(const Broker& broker, const Request& request, const Asked& asked,
                      std::optional<NodeId> node, Response::DescribeConfigsResult& out) {
   config::Sources sources = broker.config_sources();
@@ -116,6 +131,9 @@ void describe_broker(const Broker& broker, const Request& request, const Asked& 
     out.configs.push_back(make_row(request, def, layers));
     out.configs.back().read_only = def.change == config::Change::never;
   }
+  const std::vector<api::BrokerInfo>& brokers = broker.live_brokers();
+  const auto info = std::ranges::find(brokers, sources.node, &api::BrokerInfo::node_id);
+  if (info != brokers.end()) add_peer_address(*info, asked, out);
 }
 
 void describe_named(const Broker& broker, const Request& request, const Asked& asked,

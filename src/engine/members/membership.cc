@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/members/own_endpoints.h"
 #include "state/commands/deregister_broker.h"
 #include "state/commands/expire_broker.h"
 #include "state/commands/register_broker.h"
@@ -50,6 +51,13 @@ Proposal Membership::registration() const {
     out.protocol = e.protocol;
     out.host = e.host;
     out.port = e.port;
+  }
+  const std::string trouble = peer_endpoint_trouble(options_, parts_.follower.state().brokers());
+  if (!trouble.empty()) {
+    command.endpoints.pop_back();
+    const api::BrokerEndpoint& peer = options_.endpoints.back();
+    parts_.logger.warn("peer_address_left_out",
+                       {{"address", rt::Endpoint{peer.host, peer.port}.text()}, {"why", trouble}});
   }
   return make_proposal(command);
 }
@@ -125,15 +133,9 @@ std::string Membership::why_unregistered() const {
 }
 
 bool Membership::superseded() const {
-  for (const api::BrokerInfo& other : parts_.follower.state().brokers()) {
-    if (options_.shared_identity && other.shared_identity) continue;
-    if (options_.node_id && other.node_id == *options_.node_id) return true;
-    for (const api::BrokerEndpoint& theirs : other.endpoints)
-      for (const api::BrokerEndpoint& ours : options_.endpoints)
-        if (theirs.host == ours.host && theirs.port == ours.port && !options_.shared_identity)
-          return true;
-  }
-  return false;
+  return std::ranges::any_of(parts_.follower.state().brokers(), [&](const api::BrokerInfo& other) {
+    return takes_our_place(other, options_);
+  });
 }
 
 rt::Task<void> Membership::run() {

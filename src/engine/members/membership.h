@@ -11,7 +11,7 @@
 //
 // A broker that finds itself expired (it was paused) registers again as a new incarnation, and
 // keeps that one until the fold has judged it, however long that takes. One that was superseded by
-// a process with the same node id or address stops serving.
+// a process with the same node id or address for clients stops serving.
 #pragma once
 
 #include <memory>

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "api/peer_endpoint.h"
 #include "engine/limits.h"
 
 namespace weir::engine {
@@ -42,8 +43,9 @@ bool is_its_own(const api::BrokerEndpoint& at, const api::BrokerInfo& self) {
           ours, [&](const auto& own) { return own.host == at.host && own.port == at.port; }))
     return false;
   // Brokers that all say so are on one machine.
-  return !is_loopback(at.host) ||
-         std::ranges::all_of(ours, [](const auto& own) { return is_loopback(own.host); });
+  return !is_loopback(at.host) || std::ranges::all_of(ours, [](const auto& own) {
+    return api::is_peer(own) || is_loopback(own.host);
+  });
 }
 
 }  // namespace
@@ -65,14 +67,36 @@ void PeerWatch::watch(const std::vector<api::BrokerInfo>& brokers, Incarnation s
   auto own = std::ranges::find(brokers, self, &api::BrokerInfo::incarnation);
   if (own == brokers.end()) return;
   for (const api::BrokerInfo& broker : brokers) {
-    if (broker.incarnation == self || broker.shared_identity) continue;
-    if (peers_.contains(broker.incarnation) || peers_.size() >= kWatchedPeersMax) continue;
+    if (broker.incarnation == self) continue;
+    if (!peers_.contains(broker.incarnation) && peers_.size() >= kWatchedPeersMax) continue;
+    note_link(broker);
+    if (peers_.contains(broker.incarnation) || broker.shared_identity) continue;
     auto at = std::ranges::find_if(
         broker.endpoints, [&](const auto& endpoint) { return is_its_own(endpoint, *own); });
-    if (at == broker.endpoints.end()) continue;
-    auto peer = std::make_shared<Peer>(loop_, rt::Endpoint{at->host, at->port});
-    peers_.emplace(broker.incarnation, peer);
-    scope_.spawn(follow(std::move(peer)));
+    if (at != broker.endpoints.end()) scope_.spawn(follow(add(broker.incarnation, *at)));
+  }
+}
+
+std::shared_ptr<PeerWatch::Peer> PeerWatch::add(Incarnation broker, const api::BrokerEndpoint& at) {
+  std::shared_ptr<Peer>& peer = peers_[broker];
+  if (peer) drop(*peer);
+  return peer = std::make_shared<Peer>(loop_, rt::Endpoint{at.host, at.port});
+}
+
+void PeerWatch::note_link(const api::BrokerInfo& broker) {
+  const api::BrokerEndpoint* at = api::peer_endpoint_of(broker);
+  if (!mesh_ || !at) return;
+  const bool works = mesh_->keep_link(broker.incarnation);
+  const auto found = peers_.find(broker.incarnation);
+  if (found != peers_.end() && found->second->linked.has_value()) {
+    Peer& peer = *found->second;
+    if (works) peer.refusals = 0;
+    if (std::exchange(peer.linked, works) != works) peer.wake.notify_all();
+  } else if (works) {
+    const std::shared_ptr<Peer> peer = add(broker.incarnation, *at);
+    peer->reached = true;
+    peer->linked = true;
+    scope_.spawn(follow(peer));
   }
 }
 
@@ -87,6 +111,11 @@ std::optional<MonoTime> PeerWatch::refuses_since(Incarnation broker) const {
 
 rt::Task<void> PeerWatch::follow(std::shared_ptr<Peer> peer) {
   while (!peer->dropped) {
+    if (peer->linked == true) {
+      // Without a deadline: `drop` ends it.
+      co_await peer->wake.wait();
+      continue;
+    }
     Duration pause = co_await visit(*peer);
     if (!peer->dropped) co_await peer->wake.wait_until(loop_.now() + pause);
   }
@@ -111,6 +140,8 @@ rt::Task<Duration> PeerWatch::visit(Peer& peer) {
   peer.refusals = 0;
   if (!stream) co_return kRarePause;
   if (peer.dropped) co_return Duration(0);
+  // The peer port keeps no connection that says nothing. That it listens is all we need to know.
+  if (peer.linked.has_value()) co_return kRarePause;
   peer.stream = std::move(*stream);
   const MonoTime opened = loop_.now();
   // A listener that speaks first means nothing by it to us.

@@ -13,10 +13,11 @@
 // nothing. A broker that drains leaves connections that never asked anything open until all
 // requests are answered (Server::drain).
 //
-// Not watched: brokers that share one address, which cannot be told apart; addresses that mean the
-// own machine, where somebody else may listen; and those with another protocol than plaintext,
-// since this broker speaks no other and something in front of it listens there. At most one
-// connection for each broker of the state. Used on one loop; `stop`, then `join`.
+// Once a link to a broker has worked, that link is the connection, and the peer address is tried
+// only while it is broken. Until then the address for clients is watched, with these exceptions:
+// brokers that share one, which cannot be told apart; addresses that mean the own machine, where
+// somebody else may listen; and those with another protocol than plaintext, where something in
+// front of the broker may listen. Used on one loop; `stop`, then `join`.
 #pragma once
 
 #include <memory>
@@ -25,6 +26,7 @@
 #include <vector>
 
 #include "api/catalog.h"
+#include "peers/mesh.h"
 #include "rt/scope.h"
 #include "rt/stream.h"
 
@@ -34,6 +36,8 @@ class PeerWatch {
  public:
   PeerWatch(rt::Loop& loop, rt::Network& network) : loop_(loop), network_(network), scope_(loop) {}
 
+  /// `mesh` outlives the last call of `watch`, and may be null.
+  void use_links(peers::Mesh* mesh) { mesh_ = mesh; }
   /// From now on these brokers are watched, but for `self`, and no others.
   void watch(const std::vector<api::BrokerInfo>& brokers, Incarnation self);
   /// Returns since when the broker's address refuses. That takes a connection that lasted and
@@ -52,12 +56,16 @@ class PeerWatch {
     std::unique_ptr<rt::Stream> stream;
     /// A connection lasted.
     bool reached = false;
+    /// `at` is the peer address, and this says whether the link to it works.
+    std::optional<bool> linked;
     int refusals = 0;
     MonoTime first_refusal{};
     MonoTime last_refusal{};
     bool dropped = false;
     rt::Event wake;
   };
+  std::shared_ptr<Peer> add(Incarnation broker, const api::BrokerEndpoint& at);
+  void note_link(const api::BrokerInfo& broker);
   rt::Task<void> follow(std::shared_ptr<Peer> peer);
   /// One connection, from the attempt to its end; gives the pause before the next one.
   rt::Task<Duration> visit(Peer& peer);
@@ -66,6 +74,7 @@ class PeerWatch {
 
   rt::Loop& loop_;
   rt::Network& network_;
+  peers::Mesh* mesh_ = nullptr;
   /// Tasks hold the peer too, which may be dropped meanwhile.
   std::unordered_map<Incarnation, std::shared_ptr<Peer>> peers_;
   bool stopping_ = false;

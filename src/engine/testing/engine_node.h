@@ -67,7 +67,9 @@ class EngineNode {
                  .metrics = metrics_,
                  .peers = peers,
                  .mesh = mesh()},
-                std::move(options)) {}
+                std::move(options)) {
+    if (peers) peers->use_links(mesh());
+  }
   ClusterEngine& operator*() { return engine_; }
   ClusterEngine* operator->() { return &engine_; }
   Metrics& metrics() { return metrics_; }

@@ -35,4 +35,6 @@ rt::Task<void> CurlClient::stop() { return engine_->stop(); }
 
 std::size_t CurlClient::connections_opened() const { return engine_->connections_opened; }
 
+std::string CurlClient::local_address() const { return engine_->local_address; }
+
 }  // namespace weir::http::curl

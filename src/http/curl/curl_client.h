@@ -42,6 +42,8 @@ class CurlClient final : public Client {
 
   /// Counts the connections opened since the start, for tests and measurements.
   std::size_t connections_opened() const;
+  /// Returns this machine's address on the connection of the latest request, or "" before any.
+  std::string local_address() const;
 
  private:
   rt::asio::AsioLoop& loop_;

@@ -115,6 +115,7 @@ TEST_F(CurlClientTest, reuses_a_connection) {
     ASSERT_TRUE(send({.method = Method::put, .url = server.url(), .body = chain_of({"b"})}));
   EXPECT_EQ(server.connections(), 1);
   EXPECT_EQ(client_.connections_opened(), 1u);
+  EXPECT_EQ(client_.local_address(), "127.0.0.1");
 }
 
 rt::Task<int> send_many(Client& client, std::string url, int count) {

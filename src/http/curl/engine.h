@@ -48,6 +48,7 @@ class Engine final : private rt::asio::FdWatch::Listener {
   bool stopping() const { return stopping_; }
   rt::Task<void> stop();
   std::size_t connections_opened = 0;
+  std::string local_address;
 
  private:
   static int socket_changed(CURL*, curl_socket_t fd, int what, void* self, void*);

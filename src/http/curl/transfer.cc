@@ -210,6 +210,9 @@ Result<ClientResponse> Transfer::result() {
   long opened = 0;
   curl_easy_getinfo(handle_, CURLINFO_NUM_CONNECTS, &opened);
   engine_.connections_opened += static_cast<std::size_t>(opened);
+  char* local = nullptr;
+  curl_easy_getinfo(handle_, CURLINFO_LOCAL_IP, &local);
+  if (local != nullptr && *local != 0) engine_.local_address = local;
   if (too_large_)
     return fail(ErrorCode::too_large, "the answer is longer than the " +
                                           std::to_string(request_.response_bytes_max) +

@@ -77,6 +77,19 @@ TEST(Brokers, with_the_address_of_an_older_one_supersede_it) {
   EXPECT_TRUE(cluster.state().is_registered(broker_id(2)));
 }
 
+TEST(Brokers, with_the_peer_address_of_an_older_one_supersede_it_at_level_1_only) {
+  for (const FeatureLevel level : {FeatureLevel(1), kLevel2}) {
+    Cluster cluster(level);
+    for (const auto& [broker, host] : {std::pair(2u, "two"), std::pair(3u, "three")}) {
+      command::RegisterBroker command = registration(cluster.state(), host);
+      command.feature_level_max = 2;
+      command.endpoints.push_back({"@peer", "weir1:" + std::string(43, 'k'), "balancer", 9094});
+      EXPECT_EQ(cluster.propose(command, broker).refusal, api::Refusal::none);
+    }
+    EXPECT_EQ(cluster.state().is_registered(broker_id(2)), level == kLevel2);
+  }
+}
+
 TEST(Brokers, behind_one_identity_share_address_and_node_id) {
   Cluster cluster;
   command::RegisterBroker command = registration(cluster.state(), "balancer");

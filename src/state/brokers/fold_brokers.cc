@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "api/peer_endpoint.h"
 #include "base/narrow.h"
 #include "state/commands/deregister_broker.h"
 #include "state/commands/expire_broker.h"
@@ -52,9 +53,10 @@ BrokerState broker_of(const command::RegisterBroker& command, const FoldContext&
   return broker;
 }
 
-bool share_address(const api::BrokerInfo& a, const api::BrokerInfo& b) {
+bool share_address(const api::BrokerInfo& a, const api::BrokerInfo& b, FeatureLevel level) {
   for (const api::BrokerEndpoint& x : a.endpoints) {
     for (const api::BrokerEndpoint& y : b.endpoints) {
+      if (level >= kLevel2 && (api::is_peer(x) || api::is_peer(y))) continue;
       if (x.host == y.host && x.port == y.port) return true;
     }
   }
@@ -64,9 +66,9 @@ bool share_address(const api::BrokerInfo& a, const api::BrokerInfo& b) {
 /// Whether `fresh` looks like a restart of `old`: it has the same node id or advertised address.
 /// Brokers behind one shared identity have both in common and are still distinct.
 bool supersedes(const api::BrokerInfo& fresh, std::int32_t requested_node_id,
-                const api::BrokerInfo& old) {
+                const api::BrokerInfo& old, FeatureLevel level) {
   if (fresh.shared_identity && old.shared_identity) return false;
-  return old.node_id.value == requested_node_id || share_address(fresh, old);
+  return old.node_id.value == requested_node_id || share_address(fresh, old, level);
 }
 
 /// The lowest id from 1 that no live broker holds; brokers with a shared identity share theirs. A
@@ -120,7 +122,7 @@ void fold(FoldContext& context, const command::RegisterBroker& command, Verdict&
   BrokerState fresh = broker_of(command, context);
   std::vector<Incarnation> superseded;
   for (const api::BrokerInfo& old : brokers.list()) {
-    if (supersedes(fresh.info, command.requested_node_id, old))
+    if (supersedes(fresh.info, command.requested_node_id, old, context.level))
       superseded.push_back(old.incarnation);
   }
   if (brokers.list().size() - superseded.size() >= kBrokersMax || placement_exhausted(context))
