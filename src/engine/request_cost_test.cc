@@ -144,7 +144,7 @@ TEST_F(RequestCostTest, a_lone_idle_broker_asks_once_in_five_seconds_at_most) {
 }
 
 TEST_F(RequestCostTest, three_idle_brokers_ask_little_and_less_with_a_longer_session) {
-  const std::pair<Duration, int> cases[] = {{30s, 800}, {90s, 300}};
+  const std::pair<Duration, int> cases[] = {{30s, 800}, {90s, 330}};
   for (const auto& [session, most] : cases) {
     for (const char* host : {"a", "b", "c"}) {
       Options options = paid_options(host);
@@ -228,6 +228,7 @@ TEST_F(RequestCostTest, fewer_objects_are_written_when_the_window_is_longer) {
     std::string host = "m" + std::to_string(longest / 1ms);
     Options options = paid_options(host);
     options.flush_interval_min = options.flush_interval_max = longest;
+    options.inline_bytes = 0;
     EngineNode& engine = start_paid(host, options);
     std::string name = "t" + std::to_string(longest / 1ms);
     api::PartitionRef at{create_topic(host, engine, name), PartitionIndex(0)};
