@@ -54,8 +54,10 @@ bool Outbound::tell(Kind kind, BytesChain message) {
 }
 
 bool Outbound::keep() {
-  used_at_ = parts_.loop.now();
-  return open_ && !trouble_;
+  if (!open_ || trouble_) return false;
+  // The other side closes a link on which nothing arrives for long.
+  if (parts_.loop.now() - used_at_ >= kIdleMax / 2) enqueue({.kind = kAlive}, {});
+  return true;
 }
 
 void Outbound::enqueue(Header header, BytesChain message) {
@@ -119,6 +121,7 @@ rt::Task<void> Outbound::hold_link() {
     if (pause_ > 0s) parts_.logger.info("peer_link_restored", {{"address", address_.at.text()}});
     pause_ = 0s;
     open_ = true;
+    used_at_ = parts_.loop.now();
     set_trouble(std::nullopt);
     parts_.report.links_out().add(1);
     scope.spawn(channel.write_all());

@@ -31,7 +31,7 @@ class Outbound {
   Result<std::shared_ptr<Call>> call(Kind kind, BytesChain message);
   /// Returns false if the message is dropped.
   bool tell(Kind kind, BytesChain message);
-  /// Counts as a use of the link, and returns whether it works.
+  /// Keeps the link from ending as idle, and returns whether it works.
   bool keep();
   /// The broker has opened a link to us, so it is worth another attempt at once.
   void heard_from() { set_trouble(std::nullopt); }

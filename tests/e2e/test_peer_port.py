@@ -127,7 +127,11 @@ class Cluster(BrokerCase, Commands):
         options = ["--identity", "shared", "--set", "broker.session.timeout.ms=600000"]
         first, second = (self.fleet.broker(store, options) for _ in range(2))
         self.addCleanup(second.stop)
-        until(lambda: metric(second, 'weir_peer_links{direction="out"}') == 1, SECONDS_MAX, "a link")
+        links = 'weir_peer_links{direction="out"}'
+        until(lambda: metric(second, links) == 1, SECONDS_MAX, "a link")
+        # When it opens the next link, it has also seen that the first one works.
+        self.addCleanup(self.fleet.broker(store, options).stop)
+        until(lambda: metric(second, links) == 2, SECONDS_MAX, "another link")
         first.kill()
-        until(lambda: metric(second, "weir_live_brokers") == 1, SECONDS_MAX, "the expiry")
-        self.assertIn("its address refuses", second.log())
+        until(lambda: metric(second, "weir_live_brokers") == 2, SECONDS_MAX, "the expiry")
+        self.assertIn("its address refuses", "".join(broker.log() for broker in self.fleet.brokers))
