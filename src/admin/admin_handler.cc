@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "admin/load.h"
 #include "admin/pages.h"
 #include "base/narrow.h"
 #include "base/units.h"
@@ -52,6 +53,7 @@ struct AdminHandler::Snapshot {
   std::optional<api::Status> status;
   std::optional<std::string> not_ready_reason;
   CatalogSummary catalog;
+  std::int64_t requests_in_flight = 0;
 };
 
 AdminHandler::AdminHandler(rt::Loop& loop, AdminSources sources)
@@ -60,7 +62,11 @@ AdminHandler::AdminHandler(rt::Loop& loop, AdminSources sources)
       ready_(sources_.metrics.gauge("weir_ready", "Whether clients are served.")),
       status_gauges_(declare_status_gauges(sources_.metrics)),
       topics_(sources_.metrics.gauge("weir_topics", "Topics of the cluster.")),
-      brokers_(sources_.metrics.gauge("weir_live_brokers", "Live brokers of the cluster.")) {
+      brokers_(sources_.metrics.gauge("weir_live_brokers", "Live brokers of the cluster.")),
+      busy_(
+          sources_.metrics.gauge("weir_requests_busy", "Requests in flight that are not parked.")),
+      memory_pressure_(sources_.metrics.gauge("weir_memory_pressure_percent",
+                                              "Use of the fullest pool that clients wait for.")) {
   std::string labels = "version=\"" + std::string(version()) + "\"";
   sources_.metrics.gauge("weir_build_info", "The version that runs.", labels).set(1);
 }
@@ -70,6 +76,8 @@ rt::Task<AdminHandler::Snapshot> AdminHandler::snapshot() {
   if (api::Engine* engine = engine_) {
     co_await rt::resume_on(engine->loop());
     result.status = engine->status();
+    if (sources_.requests_in_flight)
+      result.requests_in_flight = sources_.requests_in_flight->value();
     result.not_ready_reason = engine->not_ready_reason();
     const api::Catalog& catalog = engine->catalog();
     result.catalog = {.cluster_id = catalog.cluster_id(),
@@ -77,6 +85,7 @@ rt::Task<AdminHandler::Snapshot> AdminHandler::snapshot() {
                       .placement_epoch = catalog.placement_epoch(),
                       .brokers = catalog.brokers()};
     co_await rt::resume_on(loop_);
+    if (sources_.is_stopping && sources_.is_stopping()) result.not_ready_reason = "draining";
   }
   co_return result;
 }
@@ -90,7 +99,9 @@ void AdminHandler::update_gauges(const Snapshot& snapshot) {
         .set(gauge_value(pool->bytes_max()));
   }
   ready_.set(snapshot.status && !snapshot.not_ready_reason ? 1 : 0);
+  memory_pressure_.set(memory_pressure_percent(sources_.pools));
   if (!snapshot.status) return;
+  busy_.set(busy_requests(snapshot.requests_in_flight, *snapshot.status));
   for (const auto& [name, value] : *snapshot.status) {
     const auto gauge = status_gauges_.find(name);
     const auto* number = std::get_if<std::uint64_t>(&value);

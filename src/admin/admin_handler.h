@@ -30,6 +30,10 @@ struct AdminSources {
   std::vector<const DecisionRing*> rings = {};
   /// What keeps the broker from starting, or nothing. Called on the server's loop; may be empty.
   std::function<std::string()> start_trouble = {};
+  /// Whether the process has been told to stop. Called on the server's loop; may be empty.
+  std::function<bool()> is_stopping = {};
+  /// Without this gauge, no request counts as busy.
+  const Gauge* requests_in_flight = nullptr;
   Door door = {};
   /// With this context the pages are served over TLS.
   const rt::tls::CurrentContext* tls = nullptr;
@@ -61,6 +65,8 @@ class AdminHandler final : public http::Handler {
   std::map<std::string_view, Gauge*> status_gauges_;
   Gauge& topics_;
   Gauge& brokers_;
+  Gauge& busy_;
+  Gauge& memory_pressure_;
 };
 
 }  // namespace weir::admin

@@ -2,7 +2,9 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <cstdio>
 #include <span>
 #include <vector>
 
@@ -136,6 +138,32 @@ api::BrokerEndpoint endpoint_of(const BrokerOptions& options, const ListenOption
   if (at.port == 0) at.port = bound.port;
   if (means_all_addresses(at.host)) at.host = host_name();
   return {listen.name, std::string(to_string(listen.protocol)), at.host, at.port};
+}
+
+void print_ready_line(const BrokerOptions& options, const std::vector<ReadyListener>& listeners,
+                      const std::optional<rt::Endpoint>& admin) {
+  const std::string line =
+      ready_line(listeners, admin, options.admin_tls ? "https" : "http") + "\n";
+  std::fwrite(line.data(), 1, line.size(), stdout);
+  std::fflush(stdout);
+}
+
+broker::BrokerParts with_zones(broker::BrokerParts parts, const BrokerOptions& options) {
+  parts.zone = options.zone;
+  parts.zone_map = &options.zone_map;
+  return parts;
+}
+
+void warn_of_missing_zones(const BrokerOptions& options, std::span<const api::BrokerInfo> brokers,
+                           Logger& logger) {
+  const auto other = std::ranges::find_if(brokers, [&](const api::BrokerInfo& broker) {
+    return broker.zone.has_value() != options.zone.has_value();
+  });
+  if (other == brokers.end()) return;
+  logger.warn(
+      "broker_without_zone",
+      {{"broker", options.zone ? std::to_string(other->node_id.value) : "this one"},
+       {"advice", "others have a zone, and their clients are not led to it; give it --zone"}});
 }
 
 }  // namespace weir::app

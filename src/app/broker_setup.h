@@ -4,9 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
+#include <string>
 
 #include "api/catalog.h"
 #include "app/options.h"
+#include "broker/broker.h"
 #include "broker/config/sources.h"
 
 namespace weir::app {
@@ -31,5 +34,15 @@ std::string client_addresses(const std::vector<api::BrokerEndpoint>& endpoints);
 
 /// Returns who may read the admin pages, and by which names. It has no judge yet.
 admin::Door admin_door(const BrokerOptions& options);
+
+/// Writes `ready_line` to standard output.
+void print_ready_line(const BrokerOptions& options, const std::vector<ReadyListener>& listeners,
+                      const std::optional<rt::Endpoint>& admin);
+
+/// Adds the zones of the options, which must outlive the parts.
+broker::BrokerParts with_zones(broker::BrokerParts parts, const BrokerOptions& options);
+/// Warns if only some of the brokers have a zone, which is seldom meant.
+void warn_of_missing_zones(const BrokerOptions& options, std::span<const api::BrokerInfo> brokers,
+                           Logger& logger);
 
 }  // namespace weir::app

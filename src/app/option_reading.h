@@ -1,4 +1,4 @@
-// What the readers of a broker's options share. Private to options.cc and port_options.cc.
+// What the readers of a broker's options share. Private to options.cc and its neighbours.
 #pragma once
 
 #include <algorithm>
@@ -29,5 +29,7 @@ inline std::optional<std::string> text_of(const cli::Settings& settings, std::st
 
 /// Reads the listeners, the admin address and their TLS. `options.kafka` must be read already.
 Result<void> read_ports(const cli::Settings& settings, BrokerOptions& options);
+/// Reads the broker's zone and those of its clients. The listeners must be read already.
+Result<void> read_zones(const cli::Settings& settings, BrokerOptions& options);
 
 }  // namespace weir::app

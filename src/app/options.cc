@@ -7,7 +7,6 @@
 #include "base/ensure.h"
 #include "base/narrow.h"
 #include "base/units.h"
-#include "broker/limits.h"
 #include "cli/settings.h"
 
 namespace weir::app {
@@ -107,12 +106,6 @@ const AdvertiseOption* BrokerOptions::advertised(const ListenOption& listener) c
 
 namespace {
 
-/// Every byte of UTF-8 text but controls.
-bool is_printable(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  return byte >= 0x20 && byte != 0x7f;
-}
-
 Result<void> read_names(const cli::Settings& settings, BrokerOptions& options) {
   options.cluster_id = text_of(settings, "cluster-id");
   if (options.cluster_id && options.cluster_id->empty())
@@ -124,12 +117,6 @@ Result<void> read_names(const cli::Settings& settings, BrokerOptions& options) {
     return wrong(settings.one("cluster-id"),
                  "may hold letters, digits, '-', '_' and '.', at most " +
                      std::to_string(kClusterIdBytesMax) + " of them");
-  options.zone = text_of(settings, "zone");
-  if (options.zone && options.zone->size() > broker::kZoneBytesMax)
-    return wrong(settings.one("zone"),
-                 "is longer than " + std::to_string(broker::kZoneBytesMax) + " bytes; shorten it");
-  if (options.zone && !std::ranges::all_of(*options.zone, is_printable))
-    return wrong(settings.one("zone"), "has control characters; write a plain name, as in eu-1a");
   return {};
 }
 
@@ -145,6 +132,7 @@ Result<BrokerOptions> broker_options(const cli::Settings& settings) {
   WEIR_TRY(read_kafka_options(settings, options));
   WEIR_TRY(read_ports(settings, options));
   WEIR_TRY(read_names(settings, options));
+  WEIR_TRY(read_zones(settings, options));
   Result<std::optional<Secret>> password = admin_password(settings);
   if (!password) return std::unexpected(password.error());
   options.admin_password = std::move(*password);

@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "base/secret.h"
 #include "base/time.h"
+#include "broker/zones/zone_map.h"
 #include "rt/stream.h"
 
 namespace weir::cli {
@@ -94,6 +95,9 @@ struct BrokerOptions {
   std::optional<std::string> cluster_id;
   std::optional<NodeId> node_id;
   std::optional<std::string> zone;
+  /// With `--zone auto`, the zone is still to be asked of the metadata service at this URL.
+  std::optional<std::string> zone_service;
+  broker::ZoneMap zone_map;
   Identity identity = Identity::own;
   /// The default is one lane per core.
   std::optional<unsigned> lanes;

@@ -70,6 +70,16 @@ TEST_F(OptionsTest, a_wrong_peer_address_says_what_to_do) {
                   .contains("second"));
 }
 
+TEST_F(OptionsTest, zones_of_clients_come_from_a_list) {
+  inputs_.environment["WEIR_ZONE_OF"] = "10.1.0.0/16=a,fd00::/8=b,EAST=c";
+  const BrokerOptions broker = options({"--listen", "EAST=:1", "--zone", ""}).value();
+  EXPECT_EQ(broker.zone, std::nullopt);
+  EXPECT_EQ(broker.zone_service, std::nullopt);
+  EXPECT_EQ(broker.zone_map.zone_of("other", {"10.1.2.3", 1}).name, "a");
+  EXPECT_EQ(broker.zone_map.zone_of("other", {"fd12::1", 1}).name, "b");
+  EXPECT_EQ(broker.zone_map.zone_of("EAST", {"10.1.2.3", 1}).name, "c");
+}
+
 TEST_F(OptionsTest, listeners_come_from_a_file_of_kafka_unless_weirs_option_names_them) {
   write_file(
       "server.properties",
@@ -224,6 +234,14 @@ TEST_F(OptionsTest, errors_say_what_where_and_what_to_do) {
       {{"--cluster-id", ""}, {"--cluster-id", "is empty; leave it out"}},
       {{"--cluster-id", "a b/.."}, {"--cluster-id", "letters, digits"}},
       {{"--zone", std::string(256, 'z')}, {"--zone", "longer than 255 bytes"}},
+      {{"--zone", "auto", "--zone-metadata", "host"}, {"--zone-metadata", "http://HOST"}},
+      {{"--zone-of", "10.1.0.0/16"}, {"--zone-of", "RANGE=ZONE"}},
+      {{"--zone-of", "10.1.0.0/16="}, {"RANGE=ZONE"}},
+      {{"--zone-of", "10.1.0.0/16=auto"}, {"name of a zone"}},
+      {{"--zone-of", "10.1.0.0/16=a\x1b"}, {"control characters"}},
+      {{"--zone-of", "10.1.0.0/33=a"}, {"from 0 to 32"}},
+      {{"--zone-of", "a=10.1.0.0/16"}, {"neither a range", "--listen"}},
+      {{"--zone-of", "::1=a", "--zone-of", "0::1/128=b"}, {"second zone"}},
       {{"--listen", "9092"}, {"--listen", "no port", "HOST:PORT"}},
       {{"--listen", "http://h:1"}, {"unknown protocol", "sasl_ssl"}},
       {{"--tls-cert", "c"}, {"is for no listener", "ssl://"}},

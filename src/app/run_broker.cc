@@ -1,7 +1,6 @@
 #include "app/run_broker.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
 #include <memory>
 #include <vector>
@@ -161,13 +160,14 @@ Result<void> BrokerProcess::bind() {
 /// wait for the store can be watched.
 Result<void> BrokerProcess::start_admin() {
   if (!options_.admin) return {};
-  admin::AdminSources sources{
-      .metrics = metrics_,
-      .pools = {&memory_.in.pool(), &memory_.flush, &memory_.cache, &memory_.out.pool(),
-                &memory_.decode.pool(), &memory_.work.pool(), &peer_port_.pool()},
-      .start_trouble = [this] { return start_trouble(); },
-      .door = admin_door(options_),
-      .tls = certificates_.of_admin()};
+  admin::AdminSources sources{.metrics = metrics_,
+                              .pools = memory_.pools(),
+                              .start_trouble = [this] { return start_trouble(); },
+                              .is_stopping = [this] { return signal_ != 0; },
+                              .requests_in_flight = &broker::requests_in_flight_of(metrics_),
+                              .door = admin_door(options_),
+                              .tls = certificates_.of_admin()};
+  sources.pools.push_back(&peer_port_.pool());
   sources.door.judge = [this](admin::Visitor visitor) { return judge(std::move(visitor)); };
   auto admin =
       admin::AdminServer::start(loop_, network_, *options_.admin, std::move(sources), logger_);
@@ -243,7 +243,7 @@ rt::Task<Result<void>> BrokerProcess::start() {
   watches_.spawn(reserve_->watch([this](const auto& report) { note_space(report); }));
   WEIR_CO_TRY(co_await retry_.run(kStartMax, [this](MonoTime by) { return engine_->start(by); }));
   const broker::BrokerParts parts{*engine_, workers_, random_, memory_, metrics_, logger_, kafka_};
-  security_ = std::make_unique<Security>(parts, options_, environment_);
+  security_ = std::make_unique<Security>(with_zones(parts, options_), options_, environment_);
   WEIR_CO_TRY(
       co_await retry_.run(kStartMax, [this](MonoTime by) { return security_->create_admin(by); }));
   security_->start([this] { return engine_->proposer().incarnation(); });
@@ -259,17 +259,14 @@ rt::Task<Result<void>> BrokerProcess::start() {
 
 void BrokerProcess::print_ready() {
   serving_ = true;
+  warn_of_missing_zones(options_, engine_->catalog().brokers(), logger_);
   logger_.info("serving", {{"version", version_},
                            {"store", storage_->store().describe()},
                            {"cluster_id", engine_->catalog().cluster_id()},
                            {"new_cluster", engine_->founded() ? "yes" : "no"},
                            {"connections_max", server_options_.capacity},
                            {"advertise", client_addresses(engine_options_.endpoints)}});
-  std::optional<rt::Endpoint> admin;
-  if (admin_) admin = admin_->local();
-  std::string line = ready_line(ready_, admin, options_.admin_tls ? "https" : "http") + "\n";
-  std::fwrite(line.data(), 1, line.size(), stdout);
-  std::fflush(stdout);
+  print_ready_line(options_, ready_, admin_ ? std::optional(admin_->local()) : std::nullopt);
 }
 
 /// A start may replay for long, and a store may take long to let go: a signal that comes before the

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "app/cloud_zone.h"
 #include "app/file_limit.h"
 #include "app/options.h"
 #include "app/program.h"
@@ -72,6 +73,8 @@ int serve(const cli::Settings& settings, const ProcessInputs& inputs) {
   if (!environment) return fail_start("weir broker", environment.error());
   rt::asio::AsioLoop loop;
   StderrLogger log(loop, options->log_level);
+  if (Result<void> settled = settle_zone(loop, *options, log); !settled)
+    return fail_start("weir broker", settled.error());
   Result<int> status = run_broker(loop, {*options, std::string(version()), *environment}, log);
   return status ? *status : fail_start("weir broker", status.error());
 }

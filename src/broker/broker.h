@@ -18,6 +18,7 @@
 #include "broker/request_context.h"
 #include "broker/telemetry/client_metrics.h"
 #include "broker/telemetry/subscriptions.h"
+#include "broker/zones/traffic.h"
 #include "rt/random.h"
 #include "rt/workers.h"
 
@@ -29,6 +30,7 @@ struct HandlerTable;
 class MemoryBudget;
 class Quotas;
 class SignIn;
+class ZoneMap;
 
 /// Everything a broker borrows.
 struct BrokerParts {
@@ -47,6 +49,9 @@ struct BrokerParts {
   AuditLog* audit = nullptr;
   SignIn* sign_in = nullptr;
   Quotas* quotas = nullptr;
+  /// The zone of this broker, and those of clients that name none.
+  std::optional<std::string> zone = {};
+  const ZoneMap* zone_map = nullptr;
 };
 
 class Broker {
@@ -66,6 +71,7 @@ class Broker {
   AuditLog* audit() const { return parts_.audit; }
   SignIn* sign_in() const { return parts_.sign_in; }
   Quotas* quotas() const { return parts_.quotas; }
+  const ZoneMap* zone_map() const { return parts_.zone_map; }
   const HandlerTable& table() const { return table_; }
 
   /// The functions below may be called only on the engine's loop.
@@ -81,6 +87,7 @@ class Broker {
     return subscriptions_.of(catalog(), instance, client);
   }
   telemetry::ClientMetrics& client_metrics() { return client_metrics_; }
+  ZoneTraffic& zone_traffic() { return zone_traffic_; }
 
  private:
   BrokerParts parts_;
@@ -89,6 +96,7 @@ class Broker {
   FetchSessionCache fetch_sessions_;
   telemetry::Subscriptions subscriptions_;
   telemetry::ClientMetrics client_metrics_;
+  ZoneTraffic zone_traffic_;
 };
 
 }  // namespace weir::broker

@@ -8,6 +8,7 @@
 #include "broker/memory_budget.h"
 #include "broker/sign_in/limits.h"
 #include "broker/sign_in/session.h"
+#include "broker/zones/zone_map.h"
 
 namespace weir::broker {
 namespace {
@@ -41,6 +42,8 @@ Connection::Connection(LaneShared& lane, std::unique_ptr<rt::Stream> stream, std
   info_.number = number;
   info_.listener = std::move(listener);
   info_.peer = stream_->peer();
+  if (const ZoneMap* zones = lane.broker.zone_map())
+    info_.zone = zones->zone_of(info_.listener, info_.peer);
   session_ = Session::open(lane.broker, info_);
 }
 
@@ -59,6 +62,10 @@ rt::Task<void> Connection::run() {
   co_await cancel_parked();
   // Bounded: every handler has a deadline, and a drain ends with close().
   while (!closing_ && !slots_.empty()) co_await ending_.wait();
+  if (last_written_ != MonoTime{}) {
+    const MonoTime until = last_written_ + kDrainLinger;
+    while (!closing_ && lane_.loop.now() < until) co_await ending_.wait_until(until);
+  }
   close();
   co_await scope_.join();
   drop_slots();
@@ -151,10 +158,14 @@ rt::Task<void> Connection::serve_slot(Slot* slot) {
   if (closing_) co_return;
   line_.begin(slot->place);
   turns_.notify_all();
+  const auto backlog =
+      slot->context.api_key == kProduceKey ? static_cast<std::int64_t>(slot->context.bytes) : 0;
+  lane_.metrics.backlog_bytes.add(backlog);
   rt::Task<Reply> serving =
       slot->row != nullptr ? slot->row->handle(lane_.broker, slot->context, std::move(slot->body))
                            : serve_by_session(slot);
   Reply reply = co_await std::move(serving);
+  lane_.metrics.backlog_bytes.add(-backlog);
   if (slot->context.denied_by)
     reply = co_await confirm_denial(lane_.broker, slot->context, std::move(reply));
   slot->ended = lane_.loop.now();

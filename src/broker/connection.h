@@ -84,6 +84,7 @@ class Connection {
 
   /// A slot is taken to need this much memory.
   static constexpr std::size_t kSlotBytes = std::size_t{8} << 10;
+  static constexpr std::int16_t kProduceKey = 0;
   static std::uint64_t micros(Duration d);
 
   rt::Task<void> read_loop();
@@ -93,6 +94,8 @@ class Connection {
   /// means that reading must stop.
   rt::Task<MemoryPool*> admit_frame(std::size_t bytes);
   rt::Task<MemoryPool*> reserve_frame(std::size_t bytes);
+  /// Reads until the API of the next frame is known. Returns false if the connection has ended.
+  rt::Task<bool> read_api_key();
   /// Returns false if no more requests may be read from this connection.
   bool accept_frame(SharedBytes frame);
   bool accept_request(std::int16_t key, std::int16_t version, SharedBytes frame);

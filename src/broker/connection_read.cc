@@ -4,7 +4,7 @@
 #include "broker/connection.h"
 #include "broker/memory_budget.h"
 #include "broker/sign_in/session.h"
-#include "broker/zone_hint.h"
+#include "broker/zones/hint.h"
 #include "serial/reader.h"
 #include "wire/api_table.h"
 #include "wire/request_header.h"
@@ -12,12 +12,13 @@
 namespace weir::broker {
 namespace {
 
-constexpr std::int16_t kProduceKey = 0;
 constexpr std::int16_t kApiVersionsKey = 18;
 constexpr std::int16_t kSaslAuthenticateKey = 36;
 /// The first slots of a connection are free, so that a full pool stops no client. Each further slot
 /// is charged to the pool *work*.
 constexpr std::size_t kUncountedSlots = 2;
+/// This client ignores a preferred read replica that Metadata has not listed.
+constexpr std::string_view kJavaClient = "apache-kafka-java";
 
 }  // namespace
 
@@ -89,13 +90,16 @@ rt::Task<MemoryPool*> Connection::admit_frame(std::size_t bytes) {
   if (closing_) co_return nullptr;
   MemoryPool* pool = co_await reserve_frame(bytes);
   if (pool == nullptr) {
-    queue_close("no memory for the request");
+    // A broker that stops ends all waits for memory, which is not the client's fault.
+    if (!closing_ && !memory.stopped()) queue_close("no memory for the request");
     co_return nullptr;
   }
   if (closing_) {
     pool->release(bytes);
     co_return nullptr;
   }
+  // The time that it waited for memory is no silence of the peer.
+  last_activity_ = lane_.loop.now();
   fill_deadline_ = lane_.loop.now() + kFillGrace + (bytes / kFillBytesPerSecond) * 1s;
   co_return pool;
 }
@@ -103,13 +107,23 @@ rt::Task<MemoryPool*> Connection::admit_frame(std::size_t bytes) {
 rt::Task<MemoryPool*> Connection::reserve_frame(std::size_t bytes) {
   MemoryBudget& memory = lane_.broker.memory();
   if (memory.in.try_reserve(bytes)) co_return &memory.in.pool();
-  const std::optional<std::int16_t> key = fsm_.api_key();
-  if (key && *key != kProduceKey && bytes <= kSmallRequestBytesMax &&
-      memory.in_small.try_reserve(bytes))
+  if (bytes >= kFrameBytesMin && !co_await read_api_key()) {
+    close();
+    co_return nullptr;
+  }
+  if (fsm_.api_key() != kProduceKey && memory.try_reserve_ahead_of_producers(bytes))
     co_return &memory.in_small;
   const MonoTime deadline = lane_.loop.now() + kReserveWaitMax;
-  if (co_await memory.in.reserve(lane_.loop, bytes, deadline)) co_return &memory.in.pool();
-  co_return nullptr;
+  lane_.metrics.waiting_for_memory.add(1);
+  const bool reserved = co_await memory.in.reserve(lane_.loop, bytes, deadline);
+  lane_.metrics.waiting_for_memory.add(-1);
+  co_return reserved ? &memory.in.pool() : nullptr;
+}
+
+rt::Task<bool> Connection::read_api_key() {
+  while (!fsm_.api_key())
+    if (!co_await read_step(fsm_.room_for_api_key())) co_return false;
+  co_return true;
 }
 
 bool Connection::accept_frame(SharedBytes frame) {
@@ -177,8 +191,11 @@ bool Connection::accept_request(std::int16_t key, std::int16_t version, SharedBy
   context.version = version;
   context.correlation_id = header.correlation_id;
   context.client_id = std::move(header.client_id);
-  if (context.client_id) context.zone = zone_of_client_id(*context.client_id);
-  (context.zone ? lane_.metrics.zone_hits : lane_.metrics.zone_misses).add();
+  std::optional<std::string> hint;
+  if (context.client_id) hint = zone_of_client_id(*context.client_id);
+  (hint ? lane_.metrics.zone_hints_present : lane_.metrics.zone_hints_absent).add();
+  context.zone = hint ? ClientZone{std::move(hint), ZoneSource::client_id} : info_.zone;
+  context.needs_listed_replica = info_.software_name == kJavaClient;
   if (slots_.size() > kUncountedSlots)
     count_memory(slot, kSlotBytes + (context.client_id ? context.client_id->size() : 0));
   if (!session_is_busy_) slot.row = row;

@@ -34,14 +34,7 @@ FrameFsm::Step FrameFsm::next() {
 }
 
 FrameFsm::Step FrameFsm::read_length() {
-  if (end_ - begin_ < 4) {
-    if (begin_ != 0) {
-      std::memmove(scratch_.data(), scratch_.data() + begin_, end_ - begin_);
-      end_ -= begin_;
-      begin_ = 0;
-    }
-    return {.what = Do::read, .into = MutableBytes(scratch_).subspan(end_)};
-  }
+  if (end_ - begin_ < 4) return {.what = Do::read, .into = free_scratch()};
   std::int32_t length = 0;
   std::memcpy(&length, scratch_.data() + begin_, 4);
   length = std::byteswap(length);
@@ -75,13 +68,27 @@ std::optional<std::int16_t> FrameFsm::api_key() const {
   return std::byteswap(key);
 }
 
+MutableBytes FrameFsm::room_for_api_key() {
+  ENSURE(state_ == State::memory);
+  return free_scratch();
+}
+
+MutableBytes FrameFsm::free_scratch() {
+  if (begin_ != 0) {
+    std::memmove(scratch_.data(), scratch_.data() + begin_, end_ - begin_);
+    end_ -= begin_;
+    begin_ = 0;
+  }
+  return MutableBytes(scratch_).subspan(end_);
+}
+
 void FrameFsm::received(std::size_t bytes) {
   if (state_ == State::body) {
     ENSURE(bytes <= frame_bytes_ - filled_);
     filled_ += bytes;
     return;
   }
-  ENSURE(state_ == State::length);
+  ENSURE(state_ == State::length || state_ == State::memory);
   ENSURE(bytes <= scratch_.size() - end_);
   end_ += bytes;
 }

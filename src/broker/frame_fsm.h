@@ -48,6 +48,8 @@ class FrameFsm {
 
   /// After Do::reserve, returns the frame's API key if it arrived together with the length.
   std::optional<std::int16_t> api_key() const;
+  /// While `api_key` is not known, more bytes may be read to here and reported with `received`.
+  MutableBytes room_for_api_key();
 
   /// A frame has begun and is not complete: the peer owes bytes.
   bool inside_frame() const { return state_ != State::length || end_ != begin_; }
@@ -55,6 +57,7 @@ class FrameFsm {
  private:
   enum class State : unsigned char { length, memory, body, failed };
   Step read_length();
+  MutableBytes free_scratch();
   FrameProblem check_length(std::int32_t length) const;
 
   std::size_t frame_bytes_min_ = kFrameBytesMin;

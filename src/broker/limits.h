@@ -20,7 +20,7 @@ inline constexpr std::size_t kFrameBytesMaxDefault = 104'857'600;
 inline constexpr std::size_t kInFlightRequestsMax = 512;
 /// The unanswered requests of a connection may take this much; a single one may take more.
 inline constexpr std::size_t kInFlightBytesMax = std::size_t{64} << 20;
-/// Requests up to this size may use the pool that Produce cannot fill.
+/// Requests up to this size may use all of the pool that Produce cannot fill, larger ones half.
 inline constexpr std::size_t kSmallRequestBytesMax = std::size_t{64} << 10;
 /// These limit the read-only requests that a connection serves ahead of its writer, and the size of
 /// their answers; a single answer may be larger. A client that pipelines hundreds of heavy
@@ -52,12 +52,21 @@ inline constexpr Duration kReserveWaitMax = 60s;
 inline constexpr Duration kWriteStallMax = 60s;
 /// How often a lane looks at the deadlines of its connections.
 inline constexpr Duration kSweepInterval = 1s;
+/// A draining connection stays open this long after its last answer. Closing a socket with unread
+/// requests resets it, and a producer that loses its answers that way sends their records again.
+inline constexpr Duration kDrainLinger = 100ms;
 /// Accepting pauses this long when it fails or a limit on connections is reached.
 inline constexpr Duration kAcceptPause = 100ms;
 
 /// These limit the names and versions that a client reports about itself.
 inline constexpr std::size_t kClientTextBytesMax = 255;
 inline constexpr std::size_t kZoneBytesMax = 255;
+/// A connection is told to read a partition elsewhere once in this period, and remembers the
+/// partitions in so many bits.
+inline constexpr Duration kRedirectPeriod = 10s;
+inline constexpr std::size_t kRedirectMarks = 1024;
+/// A zone that no broker has is logged once in this time.
+inline constexpr Duration kZoneWarningPause = 60s;
 
 /// The state takes no group id, member id or instance id that is longer than this.
 inline constexpr std::size_t kGroupIdBytesMax = 4'096;

@@ -1,8 +1,9 @@
 // MemoryBudget: how `--memory` is divided (docs/adr/0005), and waiting for a share of it.
 //
 //   in        Request frames, from the length word until the last slice of them is gone.
-//   in_small  Small requests other than Produce, so that heartbeats pass while producers wait.
-//   work      Decoded requests, and what is built for each of their items.
+//   in_small  Requests other than Produce, so that heartbeats pass while producers wait.
+//   work      Decoded requests, and what is built for each of their items. Produce may take only
+//             the part that `work_of_produce` counts, so that consumers pass while it waits.
 //   decode    Records of produced batches that a topic's configs make the broker inspect. A small
 //             batch may unfold a thousandfold.
 //   flush     Produced batches that were compressed anew, until they are committed.
@@ -11,12 +12,13 @@
 //
 // Outlives every Buffer that was made of its pools, also those that the engine still holds; so
 // `app` owns it and destroys it last.
-// Tests: server_test.cc.
+// Tests: server_test.cc, handlers/overload_test.cc.
 #pragma once
 
 #include <algorithm>
 #include <atomic>
 #include <cstddef>
+#include <vector>
 
 #include "base/memory_pool.h"
 #include "rt/loop.h"
@@ -62,6 +64,7 @@ class MemoryBudget {
         out("out", bytes / 100 * 10, gate_loop),
         decode("decode", bytes / 100 * 8, gate_loop),
         work("work", bytes / 100 * 8, gate_loop),
+        work_of_produce("work_of_produce", bytes / 100 * 3, gate_loop),
         bytes_(bytes) {}
 
   SharedPool in;
@@ -71,6 +74,12 @@ class MemoryBudget {
   SharedPool out;
   SharedPool decode;
   SharedPool work;
+  SharedPool work_of_produce;
+
+  /// Lists the pools, for the admin pages.
+  std::vector<const MemoryPool*> pools();
+  /// Reserves a frame in `in_small`. Large requests leave half of it to small ones.
+  bool try_reserve_ahead_of_producers(std::size_t bytes);
 
   std::size_t bytes() const { return bytes_; }
   std::size_t fetch_session_bytes() const { return bytes_ / 100 * 2; }
@@ -90,15 +99,19 @@ class MemoryBudget {
 
   /// Makes every wait for memory fail, for a quick stop. Call it on the gate's loop.
   void stop() {
+    stopped_.store(true, std::memory_order_relaxed);
     in.stop();
     out.stop();
     decode.stop();
     work.stop();
+    work_of_produce.stop();
   }
+  bool stopped() const { return stopped_.load(std::memory_order_relaxed); }
 
  private:
   std::size_t bytes_;
   std::atomic<MonoTime> shortage_{MonoTime::min()};
+  std::atomic<bool> stopped_{false};
 };
 
 }  // namespace weir::broker

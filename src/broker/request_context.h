@@ -14,6 +14,8 @@
 #include "base/time.h"
 #include "broker/error_map.h"
 #include "broker/reply.h"
+#include "broker/zones/hint.h"
+#include "broker/zones/redirects.h"
 #include "rt/loop.h"
 #include "rt/stream.h"
 #include "rt/turnstile.h"
@@ -30,6 +32,10 @@ struct ConnectionInfo {
   std::uint64_t number = 0;
   std::string listener;
   rt::Endpoint peer;
+  /// The zone follows from the listener or the peer's address, and never changes.
+  ClientZone zone;
+  /// Only the engine's loop uses this.
+  Redirects redirects;
   /// These two are set on the lane before any request that needs a right is read, and never change
   /// afterwards, so the engine's loop may read them.
   std::string principal{kAnonymous};
@@ -77,8 +83,10 @@ struct RequestContext {
   std::int16_t version = 0;
   std::int32_t correlation_id = 0;
   std::optional<std::string> client_id;
-  /// The zone comes from the client id; a fetch may know it better from its `rack_id`.
-  std::optional<std::string> zone;
+  /// The zone comes from the client id or the connection. A fetch may replace it by its `rack_id`.
+  ClientZone zone;
+  /// The client reads only from brokers that Metadata lists as replicas of a partition.
+  bool needs_listed_replica = false;
   MonoTime arrived;
   /// The size of the request's frame.
   std::size_t bytes = 0;
@@ -88,6 +96,8 @@ struct RequestContext {
   mutable std::optional<std::uint64_t> denied_by;
   /// The request holds this share of the pool *work* (request_room.h).
   PoolHold work;
+  /// A Produce holds as much again of the part of that pool which producers may take.
+  PoolHold work_of_produce;
 
   /// Returns the number that goes into an answer, and counts it if it is an error.
   std::int16_t code_of(KafkaError error) const {

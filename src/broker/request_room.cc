@@ -40,6 +40,12 @@ std::size_t decoded_bytes_max(const MemoryBudget& memory, const RequestContext& 
   return std::min(memory.bytes() / 4 / ratio + strings, serial::kDecodedBytesMax);
 }
 
+std::unexpected<Error> no_memory(const MemoryBudget& memory) {
+  return fail(ErrorCode::timed_out, memory.stopped()
+                                        ? "the broker is stopping"
+                                        : "no memory came free for the request; raise --memory");
+}
+
 }  // namespace
 
 rt::Task<Result<void>> take_work_room(Broker& broker, RequestContext& context, rt::Loop& loop,
@@ -54,8 +60,14 @@ rt::Task<Result<void>> take_work_room(Broker& broker, RequestContext& context, r
   bytes = std::min(bytes, pool.bytes_max() / 2 + 1);
   if (bytes <= std::max(kUncountedWorkBytes, context.work.bytes())) co_return Result<void>();
   context.work = PoolHold();
-  if (!co_await memory.work.reserve(loop, bytes, loop.now() + kReserveWaitMax))
-    co_return fail(ErrorCode::timed_out, "no memory came free for the request; raise --memory");
+  context.work_of_produce = PoolHold();
+  const MonoTime deadline = loop.now() + kReserveWaitMax;
+  if (context.api_key == kProduceKey) {
+    if (!co_await memory.work_of_produce.reserve(loop, bytes, deadline))
+      co_return no_memory(memory);
+    context.work_of_produce = PoolHold(memory.work_of_produce.pool(), bytes);
+  }
+  if (!co_await memory.work.reserve(loop, bytes, deadline)) co_return no_memory(memory);
   context.work = PoolHold(pool, bytes);
   co_return Result<void>();
 }

@@ -36,6 +36,17 @@ TEST(Drain, finishes_what_was_read_then_closes) {
   EXPECT_TRUE(late.closes(10s));
 }
 
+TEST(Drain, leaves_the_client_time_to_read_the_last_answer) {
+  Rig rig(echo_table());
+  auto client = rig.connect();
+  client.send(echo_request(kRead, 3000, 1));
+  rig.world.run_for(1s);
+  rig.node.spawn(rig.server->drain(rig.node.loop().now() + 10s));
+  EXPECT_EQ(receive(client, 1), (std::vector{1}));
+  EXPECT_FALSE(client.closes(kDrainLinger / 2));
+  EXPECT_TRUE(client.closes(1s));
+}
+
 TEST(Drain, ends_at_its_deadline) {
   Rig rig(echo_table());
   auto client = rig.connect();

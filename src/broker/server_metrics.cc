@@ -22,6 +22,10 @@ ApiMetrics api_metrics(Metrics& registry, std::string_view name) {
 
 }  // namespace
 
+Gauge& requests_in_flight_of(Metrics& registry) {
+  return registry.gauge("weir_requests_in_flight", "Requests read and not yet answered");
+}
+
 ServerMetrics::ServerMetrics(Metrics& registry, const HandlerTable& table)
     : connections(registry.gauge("weir_connections", "Open client connections")),
       accepted(registry.counter("weir_connections_accepted_total", "Connections accepted")),
@@ -32,12 +36,15 @@ ServerMetrics::ServerMetrics(Metrics& registry, const HandlerTable& table)
                                         "Connections closed because of what the peer did")),
       bytes_in(registry.counter("weir_network_received_bytes_total", "Bytes read from clients")),
       bytes_out(registry.counter("weir_network_sent_bytes_total", "Bytes written to clients")),
-      requests_in_flight(
-          registry.gauge("weir_requests_in_flight", "Requests read and not yet answered")),
-      zone_hits(registry.counter("weir_zone_hints_total", "Requests by zone hint of the client id",
-                                 "hint=\"present\"")),
-      zone_misses(registry.counter("weir_zone_hints_total",
-                                   "Requests by zone hint of the client id", "hint=\"absent\"")) {
+      requests_in_flight(requests_in_flight_of(registry)),
+      backlog_bytes(registry.gauge("weir_backlog_bytes",
+                                   "Bytes of Produce requests that wait for their commit")),
+      waiting_for_memory(registry.gauge("weir_connections_waiting_for_memory",
+                                        "Connections that are not read until memory comes free")),
+      zone_hints_present(registry.counter(
+          "weir_zone_hints_total", "Requests by zone hint of the client id", "hint=\"present\"")),
+      zone_hints_absent(registry.counter(
+          "weir_zone_hints_total", "Requests by zone hint of the client id", "hint=\"absent\"")) {
   for (const HandlerRow& row : table.rows)
     apis_.emplace(row.key, api_metrics(registry, wire::find_api(row.key)->name));
 }

@@ -11,6 +11,9 @@
 
 namespace weir::broker {
 
+/// The admin pages derive the number of busy requests from this gauge.
+Gauge& requests_in_flight_of(Metrics& registry);
+
 class ServerMetrics {
  public:
   ServerMetrics(Metrics& registry, const HandlerTable& table);
@@ -26,8 +29,10 @@ class ServerMetrics {
   Counter& bytes_in;
   Counter& bytes_out;
   Gauge& requests_in_flight;
-  Counter& zone_hits;
-  Counter& zone_misses;
+  Gauge& backlog_bytes;
+  Gauge& waiting_for_memory;
+  Counter& zone_hints_present;
+  Counter& zone_hints_absent;
 
  private:
   std::map<std::int16_t, ApiMetrics> apis_;

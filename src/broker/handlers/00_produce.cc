@@ -224,6 +224,8 @@ rt::Task<Reply> produce(Broker& broker, RequestContext& context, SharedBytes bod
   std::vector<ProducePart> parts = check_all(broker, context, request);
   co_await rt::resume_on(broker.loop());
   Response response = co_await handle(broker, context, request, parts);
+  broker.zone_traffic().count(context, broker.live_brokers(), ZoneTraffic::Direction::produced,
+                              context.bytes);
   charge_produced_bytes(broker, context);
   charge_request(broker, context);
   co_await rt::resume_on(*context.connection.lane);

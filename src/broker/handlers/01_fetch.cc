@@ -14,8 +14,8 @@
 // are smaller and come earlier (docs/adr/0005). An answer that would exceed the client's quota of
 // bytes has its rows, but no records.
 //
-// There is never a preferred read replica, because Metadata already names a leader in the client's
-// zone, and never a diverging epoch, because no end is ever truncated.
+// A client whose zone is known only from its rack is given a preferred read replica there
+// (KIP-392). There is never a diverging epoch, because no end is ever truncated.
 #include "broker/access/denial.h"
 #include "broker/access/resolve.h"
 #include "broker/deadlines.h"
@@ -81,7 +81,7 @@ void withhold_forbidden(const TopicView& view, const std::vector<ResolvedAsk>& a
                         std::vector<api::FetchedPartition>& got) {
   std::size_t next = 0;
   for (const ResolvedAsk& ask : asks) {
-    if (ask.error != KafkaError::none) continue;
+    if (!ask.is_read()) continue;
     api::FetchedPartition& part = got.at(next++);
     if (!view.hides(ask.at.topic)) continue;
     part = {};
@@ -94,17 +94,17 @@ rt::Task<std::vector<api::FetchedPartition>> read(Broker& broker, const RequestC
                                                   const Request& request,
                                                   const std::vector<ResolvedAsk>& asks) {
   std::vector<api::FetchItem> items;
-  bool errors = false;
+  bool at_once = false;
   for (const ResolvedAsk& ask : asks) {
-    errors |= ask.error != KafkaError::none;
-    if (ask.error != KafkaError::none) continue;
+    at_once |= !ask.is_read();
+    if (!ask.is_read()) continue;
     items.push_back({ask.at, Offset(ask.ask.offset), positive(ask.ask.bytes_max)});
   }
-  if (items.empty() && errors) co_return std::vector<api::FetchedPartition>();
+  if (items.empty() && at_once) co_return std::vector<api::FetchedPartition>();
   const std::uint64_t rights = rights_version(broker.engine().security());
-  auto got =
-      co_await broker.engine().fetch(std::move(items), options_of(broker, context, request, errors),
-                                     &context.connection.cancelled);
+  auto got = co_await broker.engine().fetch(std::move(items),
+                                            options_of(broker, context, request, at_once),
+                                            &context.connection.cancelled);
   if (rights != rights_version(broker.engine().security()))
     withhold_forbidden(TopicView(Access(broker, context), Operation::read), asks, got);
   co_return got;
@@ -159,9 +159,17 @@ void fill_error(const RequestContext& context, const Placement& placement, const
         {.node_id = node->id.value, .host = node->host, .port = node->port, .rack = node->rack});
 }
 
+void fill_redirect(const Request& request, const Redirect& redirect, Answer& answer) {
+  api::FetchedPartition nothing;
+  nothing.info = redirect.info;
+  fill_records(request, nothing, answer);
+  answer.preferred_read_replica = redirect.to.value;
+}
+
+/// A session treats a redirect like an error: it is always told.
 FetchNews news_of(const Answer& answer) {
   return {.has_records = answer.records && !answer.records->empty(),
-          .has_error = answer.error_code != 0,
+          .has_error = answer.error_code != 0 || answer.preferred_read_replica >= 0,
           .high_watermark = answer.high_watermark,
           .last_stable = answer.last_stable_offset,
           .log_start = answer.log_start_offset};
@@ -186,8 +194,8 @@ struct Fetched {
 
 Fetched build(Broker& broker, const RequestContext& context, const Request& request,
               const FetchPlan& plan, std::span<const ResolvedAsk> asks,
-              std::vector<api::FetchedPartition> got, const std::optional<std::string>& zone) {
-  const Placement placement(broker.engine(), context.connection.listener, zone);
+              std::vector<api::FetchedPartition> got) {
+  const Placement placement(broker.engine(), context.connection.listener, context.zone);
   Fetched out;
   out.response.session_id = plan.session ? plan.session->id() : 0;
   std::size_t next = 0;
@@ -195,7 +203,8 @@ Fetched build(Broker& broker, const RequestContext& context, const Request& requ
     Answer answer{.partition_index = ask.ask.key.partition};
     answer.aborted_transactions.reset();
     KafkaError error = ask.error;
-    if (error == KafkaError::none) {
+    if (ask.redirect) fill_redirect(request, *ask.redirect, answer);
+    if (ask.is_read()) {
       api::FetchedPartition& part = got.at(next++);
       error = error_of(part, context.version >= 13);
       if (error == KafkaError::none) fill_records(request, part, answer);
@@ -237,13 +246,10 @@ rt::Task<Fetched> handle(Broker& broker, const RequestContext& context, const Re
     out.response.error_code = context.code_of(plan.error);
     co_return out;
   }
-  // What the client says of its place counts more than a guess by its id.
-  const std::optional<std::string> zone =
-      request.rack_id.empty() || context.zone ? context.zone : std::optional(request.rack_id);
-  const auto asks = co_await resolve_asks(broker, context, plan.asks, zone);
+  const auto asks = co_await resolve_asks(broker, context, plan.asks);
   auto got = co_await read(broker, context, request, asks);
   const bool admitted = charge_or_drop(broker, context, got);
-  Fetched fetched = build(broker, context, request, plan, asks, std::move(got), zone);
+  Fetched fetched = build(broker, context, request, plan, asks, std::move(got));
   fetched.behind &= admitted;
   co_return fetched;
 }
@@ -261,8 +267,11 @@ rt::Task<Reply> fetch(Broker& broker, RequestContext& context, SharedBytes body)
     co_await rt::resume_on(*context.connection.lane);
     co_return Reply::close(room.error().message);
   }
+  take_rack(broker, context, request.rack_id);
   Fetched fetched = co_await handle(broker, context, request);
   PoolHold hold = co_await hold_memory(broker, context, fetched);
+  broker.zone_traffic().count(context, broker.live_brokers(), ZoneTraffic::Direction::fetched,
+                              hold.empty() ? 0 : fetched.record_bytes);
   charge_request(broker, context);
   co_await rt::resume_on(*context.connection.lane);
   Reply reply = encode_charged(broker, context, fetched.response);

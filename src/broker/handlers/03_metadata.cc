@@ -30,11 +30,19 @@ using Response = wire::MetadataResponse;
 using Topic = Response::MetadataResponseTopic;
 using Asked = Request::MetadataRequestTopic;
 
-Topic describe(const Placement& placement, const api::TopicInfo& topic) {
+/// Returns how many replicas each partition lists at least, so that a client whose rack is not
+/// known yet can be sent to any zone.
+std::int16_t replicas_min(const Broker& broker, const RequestContext& context) {
+  if (!context.needs_listed_replica) return 1;
+  return Placement(broker.engine(), context.connection.listener, context.zone)
+      .replicas_for_all_zones();
+}
+
+Topic describe(const Placement& placement, const api::TopicInfo& topic, std::int16_t least) {
   Topic out{.name = topic.name, .topic_id = topic.id};
   out.partitions.reserve(static_cast<std::size_t>(topic.partitions));
   for (std::int32_t p = 0; p < topic.partitions; ++p) {
-    const PartitionLayout layout = layout_of(placement, topic, p);
+    const PartitionLayout layout = layout_of(placement, topic, p, least);
     Response::MetadataResponsePartition& row = out.partitions.emplace_back();
     row.partition_index = p;
     row.leader_id = layout.leader;
@@ -66,17 +74,18 @@ void fill_cluster(const Broker& broker, const Placement& placement, Response& re
   response.controller_id = broker.engine().node_id().value;
 }
 
-std::size_t answer_bytes(const api::TopicInfo& topic) {
+std::size_t answer_bytes(const api::TopicInfo& topic, std::int16_t least) {
   // Both lists of replicas, before and after encoding.
-  const std::size_t replicas = replicas_listed(topic.replication_factor) * 16;
+  const std::size_t replicas = replicas_listed(std::max(topic.replication_factor, least)) * 16;
   return static_cast<std::size_t>(topic.partitions) *
          (sizeof(Response::MetadataResponsePartition) + 64 + replicas);
 }
 
-std::size_t answer_bytes(const TopicView& topics, bool all, const Names& names) {
+std::size_t answer_bytes(const TopicView& topics, bool all, const Names& names,
+                         std::int16_t least) {
   std::size_t bytes = 0;
   const auto add = [&](const api::TopicInfo& topic) {
-    bytes += answer_bytes(topic);
+    bytes += answer_bytes(topic, least);
     return true;
   };
   if (all) topics.visit("", add);
@@ -102,14 +111,15 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   CreationErrors failed;
   if (request.allow_auto_topic_creation && topics.barrier_has_run())
     failed = co_await auto_create(access, topics, names);
-  const bool fits = co_await room.take(answer_bytes(topics, all, names));
+  const std::int16_t least = replicas_min(broker, context);
+  const bool fits = co_await room.take(answer_bytes(topics, all, names, least));
   // No suspension from here on: the placement is a view.
   const Placement placement(broker.engine(), context.connection.listener, context.zone);
   Response response;
   fill_cluster(broker, placement, response);
   const auto add = [&](const api::TopicInfo& topic) {
     if (placement.known() && fits)
-      response.topics.push_back(describe(placement, topic));
+      response.topics.push_back(describe(placement, topic, least));
     else
       response.topics.push_back(refused(context, {.topic_id = topic.id, .name = topic.name},
                                         KafkaError::leader_not_available));

@@ -73,8 +73,7 @@ Response::Coordinator find_one(const Access& access, const Placement& placement,
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
-  const std::optional<std::string> no_zone;
-  const Placement placement(broker.engine(), context.connection.listener, no_zone);
+  const Placement placement(broker.engine(), context.connection.listener, context.zone);
   const Access access(broker, context);
   Response response;
   if (context.version >= 4) {

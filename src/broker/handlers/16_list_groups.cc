@@ -52,8 +52,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   Response response;
   auto groups = co_await broker.engine().group_directory().list_groups(
       deadline_of(context.api_key, context.arrived));
-  const std::optional<std::string> no_zone;
-  const Placement placement(broker.engine(), context.connection.listener, no_zone);
+  const Placement placement(broker.engine(), context.connection.listener, context.zone);
   if (!groups || !placement.known()) {
     response.error_code = context.code_of(to_kafka(ApiClass::coordinator, ErrorCode::unavailable));
     co_return response;

@@ -32,6 +32,31 @@ Names names_in(const std::vector<FetchAsk>& asks) {
   return names;
 }
 
+/// Neighbouring partitions of a topic get different marks.
+std::size_t mark_of(api::PartitionRef at) {
+  const std::size_t of_topic = std::hash<std::string_view>()(as_text(at.topic.view()));
+  return (of_topic + static_cast<std::size_t>(at.partition.value)) % kRedirectMarks;
+}
+
+/// Metadata does not carry the rack, so a consumer that has only a rack is sent on from here.
+void redirect_to_rack(const Broker& broker, const RequestContext& context, const TopicView& topics,
+                      std::vector<ResolvedAsk>& asks) {
+  const Placement placement(broker.engine(), context.connection.listener, context.zone);
+  if (context.zone.source != ZoneSource::rack || !placement.is_in_wrong_zone()) return;
+  Redirects::Marks& marks = context.connection.redirects.marks(broker.loop().now());
+  const Redirects::Marks before = marks;
+  for (ResolvedAsk& item : asks) {
+    if (!item.is_read() || before.test(mark_of(item.at))) continue;
+    const Lookup found = topics.find(TopicKey(item.at.topic), item.at.partition.value);
+    if (!found) continue;
+    // Clients believe only the leader that an offset is out of range.
+    const api::PartitionInfo info = topics.partition(found);
+    if (item.ask.offset < info.start.value || item.ask.offset > info.end.value) continue;
+    item.redirect = {placement.leader(item.at), info};
+    marks.set(mark_of(item.at));
+  }
+}
+
 }  // namespace
 
 FetchSessionRequest session_request(const wire::FetchRequest& request, std::int16_t version) {
@@ -54,30 +79,35 @@ FetchSessionRequest session_request(const wire::FetchRequest& request, std::int1
 }
 
 rt::Task<std::vector<ResolvedAsk>> resolve_asks(Broker& broker, const RequestContext& context,
-                                                const std::vector<FetchAsk>& asks,
-                                                const std::optional<std::string>& zone) {
+                                                const std::vector<FetchAsk>& asks) {
   const bool by_id = context.version >= 13;
   std::vector<ResolvedAsk> out;
   TopicView topics(Access(broker, context, broker.loop().now() + kFetchBarrierMax),
                    Operation::read);
   bool doubtful = false;
   {
-    const Placement placement(broker.engine(), context.connection.listener, zone);
+    const Placement placement(broker.engine(), context.connection.listener, context.zone);
     for (const FetchAsk& ask : asks) {
       out.push_back(resolve_one(topics, placement, ask, by_id));
       doubtful |= is_doubtful(out.back());
     }
   }
-  if (!doubtful) co_return out;
-  co_await topics.refresh(names_in(asks));
-  const Placement placement(broker.engine(), context.connection.listener, zone);
+  if (doubtful) co_await topics.refresh(names_in(asks));
+  const Placement placement(broker.engine(), context.connection.listener, context.zone);
   for (ResolvedAsk& item : out) {
     if (!is_doubtful(item)) continue;
     item = resolve_one(topics, placement, item.ask, by_id);
     if (is_doubtful(item) && topics.barrier_failure())
       item.error = to_kafka(ApiClass::fetch, topics.barrier_failure()->code);
   }
+  redirect_to_rack(broker, context, topics, out);
   co_return out;
+}
+
+void take_rack(const Broker& broker, RequestContext& context, const std::string& rack) {
+  if (rack.empty() || rack.size() > kZoneBytesMax || context.zone.source > ZoneSource::rack) return;
+  if (!context.zone.name || has_broker_in(broker.live_brokers(), rack))
+    context.zone = {rack, ZoneSource::rack};
 }
 
 }  // namespace weir::broker::handlers

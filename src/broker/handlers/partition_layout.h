@@ -2,6 +2,7 @@
 // Tests: metadata_test.cc.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -18,10 +19,11 @@ struct PartitionLayout {
 
 /// `placement.known()` must hold.
 inline PartitionLayout layout_of(const Placement& placement, const api::TopicInfo& topic,
-                                 std::int32_t partition) {
-  const NodeId leader = placement.leader({topic.id, PartitionIndex(partition)});
+                                 std::int32_t partition, std::int16_t replicas_min = 1) {
+  const api::PartitionRef at{topic.id, PartitionIndex(partition)};
+  const NodeId leader = placement.leader(at);
   return {leader.value, placement.epoch().value,
-          placement.replicas(leader, topic.replication_factor)};
+          placement.replicas(at, leader, std::max(topic.replication_factor, replicas_min))};
 }
 
 }  // namespace weir::broker::handlers

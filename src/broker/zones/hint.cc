@@ -1,4 +1,4 @@
-#include "broker/zone_hint.h"
+#include "broker/zones/hint.h"
 
 #include <algorithm>
 #include <array>
@@ -15,6 +15,17 @@ constexpr std::array<std::string_view, 6> kKeys = {"zone",          "zone_id",  
 bool is_zone_key(std::string_view key) { return std::ranges::find(kKeys, key) != kKeys.end(); }
 
 }  // namespace
+
+std::string_view to_string(ZoneSource source) {
+  switch (source) {
+    case ZoneSource::none: break;
+    case ZoneSource::address: return "--zone-of RANGE";
+    case ZoneSource::listener: return "--zone-of LISTENER";
+    case ZoneSource::rack: return "client.rack";
+    case ZoneSource::client_id: return "client.id";
+  }
+  return "none";
+}
 
 std::optional<std::string> zone_of_client_id(std::string_view client_id) {
   // Nearly every client id has no hint.

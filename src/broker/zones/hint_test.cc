@@ -1,4 +1,4 @@
-#include "broker/zone_hint.h"
+#include "broker/zones/hint.h"
 
 #include <gtest/gtest.h>
 
