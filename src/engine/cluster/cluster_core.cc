@@ -161,7 +161,7 @@ rt::Task<Result<void>> ClusterCore::open_log(MonoTime deadline) {
                                                  "\"; check --store, or leave --cluster-id out");
   if (parts_.mesh) parts_.mesh->start(roster_);
   scope_.spawn(proposer_.run());
-  sequencer_.start();
+  if (options_.beat.on) sequencer_.start();
   scope_.spawn(poller_.run());
   log_open_ = true;
   co_return Result<void>{};

@@ -260,6 +260,7 @@ rt::Task<Result<Answer>> EntryWriter::create(Attempt& attempt) {
                           {static_cast<std::int64_t>(attempt.at.value),
                            static_cast<std::int64_t>(attempt.commands), took / 1us});
   attempt.won = won;
+  if (won) attempt_since_ = parts_.loop.now();  // However slow it was, it hangs no longer.
   if (won) co_return Answer::won;
   attempt.lost_promptly = took < kTroubleShownAfter;
   co_return clear ? Answer::exists : Answer::unclear;

@@ -163,7 +163,7 @@ class BusyProposerTest : public ProposerTest {
   /// Makes a broker whose log is a bucket; "a" reads it a little faster than others.
   SteeredBroker& distant(const char* host) {
     Options options = quick_options(host);
-    options.request_budget.requests_per_second = 1'000;
+    options.beat = {.on = true, .requests_per_second = 1'000};
     SteeredBroker& broker = make(options);
     broker.log.create_takes = 20ms;
     broker.log.read_takes = host == std::string_view("a") ? 4ms : 5ms;

@@ -99,7 +99,7 @@ TEST_P(ReplacementTest, a_merge_on_a_slow_disk_is_not_overtaken_by_its_own_horiz
 }
 
 TEST_P(ReplacementTest, a_merge_borrows_from_the_cache_where_requests_cost_money) {
-  options_.request_budget.requests_per_second = 100;
+  options_.beat = {.on = true, .requests_per_second = 100};
   rules().merge_pass_bytes = 3'000;
   rules().merge_borrow_bytes = 30'000;
   begin();
