@@ -15,9 +15,9 @@
 namespace weir::engine::testing {
 
 /// Counts the reads of each object that found it. They take 30 ms, so that they overlap.
-class WatchedStore final : public objstore::Decorator<WatchedStore> {
+class ReadCountingStore final : public objstore::Decorator<ReadCountingStore> {
  public:
-  WatchedStore(objstore::ObjectStore& inner, rt::Loop& loop, std::map<std::string, int>& reads)
+  ReadCountingStore(objstore::ObjectStore& inner, rt::Loop& loop, std::map<std::string, int>& reads)
       : Decorator(inner), loop_(loop), reads_(reads) {}
 
   template <class T>
@@ -51,7 +51,7 @@ class ZoneFixture : public ClusterFixture {
   }
   void add(const std::string& host, Options options, std::size_t cache_bytes = 64u << 20) {
     rt::sim::SimNode& on = world_.start_node({.host = host});
-    auto& store = on.make<WatchedStore>(store_, on.loop(), reads_);
+    auto& store = on.make<ReadCountingStore>(store_, on.loop(), reads_);
     auto& log = on.make<commitlog::ObjectLog>(store, on.random());
     EngineNode& engine =
         on.make<EngineNode>(on, SharedStores{store, log}, std::move(options), cache_bytes);
