@@ -24,7 +24,7 @@ import topicsclient  # noqa: E402
 from harness import case, s3  # noqa: E402
 from harness.broker import Broker  # noqa: E402
 from harness.stores import S3Store  # noqa: E402
-from scrape import Metrics  # noqa: E402
+from harness.scrape import Metrics  # noqa: E402
 
 SECONDS = int(os.environ.get("WEIR_ENDURE_SECONDS", "1800"))
 TOPICS = int(os.environ.get("WEIR_ENDURE_TOPICS", "15000"))

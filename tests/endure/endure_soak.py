@@ -23,7 +23,7 @@ import topicsclient  # noqa: E402
 from harness import broker as brokers  # noqa: E402
 from harness import case, s3  # noqa: E402
 from harness.stores import S3Store  # noqa: E402
-from scrape import Metrics  # noqa: E402
+from harness.scrape import Metrics  # noqa: E402
 
 SECONDS = int(os.environ.get("WEIR_ENDURE_SECONDS", "1800"))
 TOPICS, VALUE_BYTES, PERIOD, KEYS = 60, 2_000, 1.0, 20

@@ -39,9 +39,14 @@ def free_port():
 
 
 class Broker:
-    """Runs on `store` (harness.stores); logs go to `work`/NAME.log, one file over all its lives."""
+    """Runs on `store` (harness.stores); logs go to `work`/NAME.log, one file over all its lives.
+
+    `program` and `host` may be changed before a start.
+    """
 
     def __init__(self, work, store, name="broker", options=()):
+        self.program = binary()
+        self.host = "127.0.0.1"
         self.store = store
         self.name = name
         self.port = free_port()
@@ -54,7 +59,7 @@ class Broker:
 
     @property
     def address(self):
-        return f"127.0.0.1:{self.port}"
+        return f"{self.host}:{self.port}"
 
     @property
     def pid(self):
@@ -63,7 +68,7 @@ class Broker:
     def start(self):
         """Returns when the broker says that it is ready."""
         assert self._process is None, f"{self.name} runs already"
-        command = [binary(), "broker", "--store", self.store.url, "--listen", self.address,
+        command = [self.program, "broker", "--store", self.store.url, "--listen", self.address,
                    "--admin", "127.0.0.1:0", *self._options]
         with open(self.log_path, "ab") as log:
             self._process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log,
@@ -97,12 +102,19 @@ class Broker:
         """Somebody else is about to kill -9 it; `kill` is still to be called."""
         self._expected = True
 
+    def pause(self):
+        self._process.send_signal(signal.SIGSTOP)
+
+    def resume(self):
+        self._process.send_signal(signal.SIGCONT)
+
     def stop(self):
         """SIGTERM; the broker must drain and exit with status 0."""
         if self._process is None:
             return
         self._reap()
         self._process.send_signal(signal.SIGTERM)
+        self.resume()
         try:
             status = self._process.wait(STOP_SECONDS_MAX)
             if status != 0:

@@ -23,6 +23,7 @@ class Server:
     """Subclasses give the program, its arguments, and make the bucket."""
 
     environment = {"AWS_ACCESS_KEY_ID": KEY, "AWS_SECRET_ACCESS_KEY": SECRET}
+    host = "127.0.0.1"
 
     def __init__(self):
         parent = ROOT / "build/tests"
@@ -37,7 +38,7 @@ class Server:
 
     @property
     def endpoint(self):
-        return f"http://127.0.0.1:{self.port}"
+        return f"http://{self.host}:{self.port}"
 
     def url(self, prefix="", bucket=BUCKET):
         return f"s3://{bucket}{'/' if prefix else ''}{prefix}?endpoint={self.endpoint}"
@@ -60,7 +61,7 @@ class Server:
         end = time.monotonic() + START_SECONDS_MAX
         while time.monotonic() < end and self._process.poll() is None:
             with socket.socket() as probe:
-                if probe.connect_ex(("127.0.0.1", self.port)) == 0:
+                if probe.connect_ex((self.host, self.port)) == 0:
                     return True
             time.sleep(0.02)
         return False
@@ -79,19 +80,21 @@ class Server:
 class Versitygw(Server):
     server_environment = {"ROOT_ACCESS_KEY": KEY, "ROOT_SECRET_KEY": SECRET}
 
-    def program(self):
+    @staticmethod
+    def program():
         return installs.go_program("versitygw", "github.com/versity/versitygw/cmd/versitygw@v1.8.0")
 
     def arguments(self):
         os.makedirs(f"{self.work}/data/{BUCKET}", exist_ok=True)
-        return ["--port", f"127.0.0.1:{self.port}", "--quiet", "posix", f"{self.work}/data"]
+        return ["--port", f"{self.host}:{self.port}", "--quiet", "posix", f"{self.work}/data"]
 
 
 class Gofakes3(Server):
     server_environment = {}
 
-    def program(self):
+    @staticmethod
+    def program():
         return installs.go_program("gofakes3", "github.com/johannesboyne/gofakes3/cmd/gofakes3@v1.2.0")
 
     def arguments(self):
-        return ["-backend", "memory", "-host", f"127.0.0.1:{self.port}", "-quiet", "-initialbucket", BUCKET]
+        return ["-backend", "memory", "-host", f"{self.host}:{self.port}", "-quiet", "-initialbucket", BUCKET]

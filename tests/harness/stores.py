@@ -16,13 +16,14 @@ class DirectoryStore:
     environment = {}
     options = ()
 
-    def __init__(self, path):
+    def __init__(self, path, query=""):
+        self._query = query
         self.path = pathlib.Path(path)
         self.path.mkdir(exist_ok=True)
 
     @property
     def url(self):
-        return f"file://{self.path}"
+        return f"file://{self.path}{self._query}"
 
 
 class S3Store:

@@ -7,7 +7,7 @@ from harness.case import BrokerCase
 from harness.kcat import Kcat
 from harness.stores import S3Store
 from harness.wait import Lines
-from journal import Journal
+from harness.journal import Journal
 
 PARTITIONS = 6
 RECORDS_PER_SECOND = 2000

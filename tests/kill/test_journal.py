@@ -1,7 +1,7 @@
 """Each fault that a kill could cause is noticed; a clean run is not accused."""
 import unittest
 
-from journal import Journal
+from harness.journal import Journal
 
 
 def journal(count=6):
@@ -60,6 +60,15 @@ class Verdict(unittest.TestCase):
     def test_a_partition_that_is_not_served_again(self):
         self.assertIsNone(journal().served_after(2000, timeout=0))
         self.assertAlmostEqual(journal().served_after(1002, timeout=0), 0.006)
+
+    def test_acknowledgements_count_by_when_their_records_were_sent(self):
+        self.assertEqual(journal().acknowledged_since(1003), 2)
+
+    def test_a_consumer_that_stays_behind(self):
+        made = journal()
+        self.assertTrue(made.caught_up(timeout=0))
+        made.note("A 0 6 6 1006 1011")
+        self.assertFalse(made.caught_up(timeout=0))
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ import time
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/endure"), str(ROOT / "tools/bench")]
+sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tools/bench")]
 
 import accounting  # noqa: E402
 import rawwire  # noqa: E402
@@ -22,7 +22,7 @@ import servers  # noqa: E402
 from harness import broker as brokers  # noqa: E402
 from harness import case  # noqa: E402
 from harness.stores import DirectoryStore  # noqa: E402
-from scrape import Metrics  # noqa: E402
+from harness.scrape import Metrics  # noqa: E402
 
 TIME_SLACK = float(os.environ.get("WEIR_SCALE_SLACK", "3"))
 TOPICS, PARTITIONS, ROUNDS = 1_000, 100, 8

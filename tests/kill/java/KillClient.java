@@ -26,7 +26,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * line per event: "A partition number offset sent-ms acked-ms" for an acknowledgement, "F partition number error" for a
  * failure, "R partition number offset" for a record read. "kill PID" on standard input makes it kill that process at the
  * next acknowledgement, from within the callback, and print "K acked-ms killed-ms". "stop" ends it: it flushes, reads up
- * to what was sent, prints "E partition count" for each partition and leaves.
+ * to what was sent, prints "E partition count" for each partition and leaves. The system properties producer.id and
+ * consumer.id are the client ids, which may name a zone.
  */
 public final class KillClient {
   private static final Duration POLL = Duration.ofMillis(100);
@@ -103,6 +104,7 @@ public final class KillClient {
 
   private void produce(int perSecond) throws InterruptedException {
     Properties properties = common();
+    properties.put("client.id", System.getProperty("producer.id", ""));
     properties.put("acks", "all");
     properties.put("enable.idempotence", "true");
     properties.put("linger.ms", "2");
@@ -137,6 +139,7 @@ public final class KillClient {
 
   private void consume() {
     Properties properties = common();
+    properties.put("client.id", System.getProperty("consumer.id", ""));
     properties.put("auto.offset.reset", "none");
     List<TopicPartition> all = new ArrayList<>();
     for (int p = 0; p < partitions; ++p) {

@@ -1,4 +1,4 @@
-"""What a KillClient printed, and the verdict over it.
+"""What a KillClient (tests/kill), or a client that prints the same lines, has printed, and the verdict over it.
 
 The producer writes 0, 1, 2, … to each partition and retries for ever, so in the end the log of a partition must be
 exactly these numbers, each at the offset that its acknowledgement named, and number n at offset n: a lost record leaves
@@ -54,6 +54,17 @@ class Journal:
             first = [min(a[3] for a in self.acks[p] if a[2] > moment_ms) for p in range(self.partitions)]
             return (max(first) - moment_ms) / 1000
 
+    def acknowledged_since(self, moment_ms):
+        """How many of the records that were sent after `moment_ms` have been acknowledged."""
+        with self._changed:
+            return sum(ack[2] > moment_ms for acks in self.acks.values() for ack in acks)
+
+    def caught_up(self, timeout):
+        """Waits until the consumer has read all that is acknowledged now; False if it does not."""
+        with self._changed:
+            wanted = {p: len(acks) for p, acks in self.acks.items()}
+            return self._changed.wait_for(lambda: all(len(self.reads[p]) >= n for p, n in wanted.items()), timeout)
+
     def faults(self, stored):
         """All that is wrong, as texts; `stored` is {partition: [(offset, number)]} read back at the end."""
         found = [f"the client reported: {line}" for line in self.failures[:20]]
@@ -81,4 +92,5 @@ class Journal:
         if self.sent.get(p) != len(self.acks[p]):
             yield f"partition {p}: {self.sent.get(p)} records sent, {len(self.acks[p])} acknowledged"
         if self.reads[p] != [(number, offset) for offset, number in stored]:
-            yield f"partition {p}: the following consumer read {len(self.reads[p])} records, not the {len(stored)} stored in their order"
+            yield (f"partition {p}: the following consumer read {len(self.reads[p])} records, "
+                   f"not the {len(stored)} stored in their order")

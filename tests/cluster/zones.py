@@ -1,0 +1,126 @@
+"""What crosses between three zones of two brokers each, counted at network interfaces (`network.py`).
+
+Each zone has a producer, and consumers of all three producers' records, so two thirds of what is read were written in
+another zone. WEIR_STEP_SECONDS is how long a load lasts.
+"""
+import collections
+import json
+import subprocess
+import time
+
+import network
+from cluster_case import COMMAND_SECONDS_MAX, SERVE_SECONDS_MAX, SMALL, ZONES, seconds
+from harness import s3
+from harness.broker import binary
+from harness.case import BrokerCase
+from harness.scrape import Metrics
+from harness.stores import S3Store
+from harness.wait import until
+
+STEP_SECONDS = seconds("WEIR_STEP_SECONDS", 20)
+# The beat needs a moment to adapt to a load.
+SETTLE_SECONDS = 3
+CROSSING = ("entry", "offer", "beat", "tail")
+# Ethernet, IP and TCP with timestamps.
+PACKET_HEADER_BYTES = 66
+# Per packet, at most: TLS records, the link's frames, and its signs of life, which have no kind.
+LINK_BYTES_MAX = 64
+
+Count = collections.namedtuple("Count", "produced wire packets kinds")
+
+
+class ThreeZones(BrokerCase):
+    def setUp(self):
+        self.hub, self.zones = network.build(self, ZONES)
+        server = s3.Versitygw()
+        server.host = self.hub.host
+        s3.Versitygw.program()  # It is installed from outside the namespace.
+        self.addCleanup(server.stop)
+        with self.hub.entered():
+            server.start()
+        super().setUp()
+        store = S3Store(server, "zones")
+        store.url += "&proxy=none"
+        self.homes = {}
+        for name in ZONES * 2:
+            broker = self.fleet.broker(store, [*SMALL, "--zone", name], start=False)
+            zone = self.homes[broker] = self.zones[name]
+            broker.host = zone.host
+            with zone.entered():
+                broker.start()
+        until(lambda: all(found.total("weir_live_brokers") == 6 for found in self.metrics()), SERVE_SECONDS_MAX, "six brokers")
+
+    def metrics(self):
+        found = []
+        for broker, zone in self.homes.items():
+            with zone.entered():
+                found.append(Metrics(broker.admin))
+        return found
+
+    def client(self, name, *words):
+        """Starts a command of weir in a zone. All begin at a broker of the first zone, and only name their own."""
+        settings = self.fleet.work / f"{name}.properties"
+        if not settings.exists():
+            settings.write_text(f"client.id=zone={name}\n")
+        with self.zones[name].entered():
+            process = subprocess.Popen([binary(), *words, "--bootstrap", self.fleet.brokers[0].address, "--command-config",
+                                        settings, "--output", "json"], stdout=subprocess.PIPE, text=True)
+        self.enterContext(process)
+        self.addCleanup(process.kill)
+        return process
+
+    def result(self, process):
+        out, _ = process.communicate(timeout=STEP_SECONDS + COMMAND_SECONDS_MAX)
+        self.assertEqual(process.returncode, 0, process.args)
+        return json.loads(out.splitlines()[-1])
+
+    def count(self):
+        metrics = self.metrics()
+        kinds = collections.Counter()
+        for found in metrics:
+            kinds.update(found.by_label("weir_peer_bytes_total", "kind"))
+        wire, packets = map(sum, zip(*(zone.sent_across() for zone in self.zones.values()), strict=True))
+        return Count(sum(found.total("weir_flush_bytes_total") for found in metrics), wire, packets, kinds)
+
+    def measure(self, bytes_per_second):
+        """What was counted in the middle of a load whose records every zone has read in full."""
+        self.result(self.client(ZONES[0], "topic", "create", "load", "--partitions", "24"))
+        volume = int(bytes_per_second * (STEP_SECONDS + 2 * SETTLE_SECONDS))
+        consumers = [self.client(name, "perf", "consume", "load", "--bytes", str(volume), "--duration", "1h") for name in ZONES]
+        producers = [self.client(name, "perf", "produce", "load", "--rate", f"{bytes_per_second // 3}B", "--payload", "random",
+                                 "--bytes", str(volume // 3), "--linger", "50ms", "--window", "20") for name in ZONES]
+        time.sleep(SETTLE_SECONDS)
+        before = self.count()
+        time.sleep(STEP_SECONDS)
+        after = self.count()
+        for producer in producers:
+            self.result(producer)
+        for consumer in consumers:
+            self.assertGreaterEqual(self.result(consumer)["batch_bytes"], volume)
+        count = Count(*(now - then for now, then in zip(after, before, strict=True)))
+        print(f"{count.produced:.0f} bytes produced, {count.wire} across zones ({count.wire / count.produced:.2%}) in "
+              f"{count.packets} packets; the brokers count {dict(count.kinds)} ... ", end="", flush=True)
+        return count
+
+    def assert_that_the_brokers_counted_it(self, count):
+        counted = sum(count.kinds[kind] for kind in CROSSING)
+        carried = count.wire - count.packets * PACKET_HEADER_BYTES
+        self.assertGreater(count.kinds["entry"], 0)
+        self.assertGreater(count.kinds["offer"], 0)
+        self.assertGreater(count.kinds["beat"], 0)
+        self.assertLessEqual(carried, counted + count.packets * LINK_BYTES_MAX, "something else crosses")
+
+    def test_at_a_high_load_no_records_cross(self):
+        count = self.measure(9_000_000)
+        self.assertLess(count.wire, count.produced * 0.02)
+        self.assertGreater(count.kinds["pack"], count.wire, "neighbours share their uploads")
+        self.assertGreater(count.kinds["region"], count.wire, "neighbours share their reads")
+        self.assert_that_the_brokers_counted_it(count)
+
+    def test_at_a_low_load_records_cross_once_on_their_way_to_the_sequencer(self):
+        count = self.measure(600_000)
+        # Two of three zones are not the sequencer's.
+        self.assertAlmostEqual(count.wire / count.produced, 0.75, delta=0.2)
+        self.assertGreater(count.kinds["offer"], count.produced / 2)
+        self.assertLess(count.kinds["entry"], count.produced / 4, "pushed entries carry no records")
+        self.assert_that_the_brokers_counted_it(count)

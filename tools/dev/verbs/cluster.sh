@@ -1,0 +1,4 @@
+# cluster [--s3]: build, then run three brokers in three zones until Ctrl-C, on a directory or on a local S3 server that is as slow as S3
+deps
+build "$WEIR_PRESET" weir
+WEIR_BIN=$WEIR_BIN exec python3 -B tools/dev/cluster.py "$@"
