@@ -17,6 +17,7 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(HERE), str(ROOT / "tests")]
 
 import accounting  # noqa: E402
+import clusterrows  # noqa: E402
 import plots  # noqa: E402
 import report  # noqa: E402
 import servers  # noqa: E402
@@ -38,6 +39,7 @@ def parse(arguments):
     parser.add_argument("--rounds", type=int, default=5, help="each round starts both brokers once (default 5)")
     parser.add_argument("--rows", default=",".join(scenarios.ROWS), help="comma-separated; default: %(default)s")
     parser.add_argument("--volume", type=int, default=1024, metavar="MIB", help="moved by a full-speed row (default 1024)")
+    parser.add_argument("--seconds", type=int, default=40, help="how long a row of several brokers measures (default 40)")
     parser.add_argument("--servers", default="weir,kafka")
     parser.add_argument("--cores", choices=("free", "pinned", "both"), default="both",
                         help="pinned: broker on the first core, clients on the others (default both)")
@@ -67,6 +69,7 @@ def versions(binary):
 def command_of(options):
     """What another person types to repeat this; where the results go is their business."""
     words = ["./dev", "bench", "--rounds", str(options.rounds), "--volume", str(options.volume)]
+    words += ["--seconds", str(options.seconds)]
     if options.rows != list(scenarios.ROWS):
         words += ["--rows", ",".join(options.rows)]
     return shlex.join(words + (["--cores", options.cores] if options.cores != "both" else []))
@@ -93,7 +96,7 @@ class Bench:
 
     def shared_turn(self, kind, pinned, tls):
         """One broker from start to stop, through all rows that both brokers have."""
-        rows = self.rows(lambda row: row.alone is None and row.tls == tls and (row.pins or not pinned))
+        rows = self.rows(lambda row: row.alone is None and not row.cluster and row.tls == tls and (row.pins or not pinned))
         if not rows:
             return
         with kind(WORK / kind.name, {0} if pinned else None, tls=Authority(WORK) if tls else None) as server:
@@ -125,6 +128,11 @@ class Bench:
                 if store:
                     store.stop()
 
+    def cluster_turns(self):
+        for name, row in self.rows(lambda row: row.cluster):
+            os.sync()
+            self.keep(name, "weir", row.measure(clusterrows.Site(WORK / "brokers", self.client, self.options.seconds)))
+
     def measure_limit(self):
         program = os.path.join(os.path.dirname(self.client), "weir_machine_limit")
         WORK.mkdir(parents=True, exist_ok=True)
@@ -145,6 +153,7 @@ class Bench:
                         self.shared_turn(kind, pinned, tls)
             if servers.Weir in kinds and self.options.cores != "pinned":
                 self.lone_turns()
+                self.cluster_turns()
 
 
 def prepare(options, binary):

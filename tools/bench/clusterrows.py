@@ -108,5 +108,5 @@ def beside_catch_up(site: Site) -> Values:
         beside, speeds = pool.submit(tail_p99), []
         while not beside.done():
             speeds.append(context.perf("consume", old)["mb_per_s"])
-    return {"p99_ms": beside.result(), "p99_alone_ms": alone, "p99_by_alone": beside.result() / alone,
+    return {"p99_ms": beside.result(), "tail_p99_ms": alone, "p99_by_tail": beside.result() / alone,
             "out_mb_per_s": statistics.median(speeds)}

@@ -8,6 +8,7 @@ import os
 import time
 
 import accounting
+import clusterrows
 import rawsignin
 import storerows
 import targets
@@ -187,10 +188,11 @@ def failed_sign_ins(context: Context) -> dict[str, float]:
 SPEED = ("mb_per_s", "cpu_s_per_gib", "peak_rss_mib", "client_cores", "written_per_byte", "store_requests_per_gib",
          "store_usd_per_gib")
 LATENCY = ("p50_ms", "p99_ms", "cpu_s_per_gib", "broker_cores")
+ON_S3 = ("p50_ms", "p99_ms", "store_requests_per_s")
 COMMITS = ("offsets_per_s", "p50_ms", "p99_ms", "cpu_us_per_offset", "client_cores")
 # `alone`: only weir, on a broker of its own with these arguments; `pins`: also measured with a core for each side;
-# `tls`: on brokers with a TLS listener.
-Row = collections.namedtuple("Row", "measure what metrics alone pins tls", defaults=(None, False, False))
+# `tls`: on brokers with a TLS listener; `cluster`: only weir, on brokers that the row starts itself.
+Row = collections.namedtuple("Row", "measure what metrics alone pins tls cluster", defaults=(None, False, False, False))
 # `h` comes first: it looks at a broker that has served nothing.
 ROWS = {
     "h": Row(h_start, "exec to first Metadata answer; idle", ("exec_to_metadata_ms", "idle_rss_mib")),
@@ -234,5 +236,16 @@ ROWS = {
                     "at once", ("in_out_mb_per_core", "mb_per_s", "out_mb_per_s", "cpu_s_per_gib", "peak_rss_mib",
                                 "client_cores", "stored_percent", "store_cpu_s_per_gib", "store_requests_per_gib",
                                 "month_usd"), alone={"store": "s3"}),
+    "n-three": Row(clusterrows.on_s3(3), "end to end at 12 MB/s, three brokers behind the latency of S3", ON_S3,
+                   cluster=True),
+    "n-six": Row(clusterrows.six_against_one, "the same with six brokers, and with one",
+                 (*ON_S3, *(f"one_{metric}" for metric in ON_S3), "store_requests_by_one"), cluster=True),
+    "n-apart": Row(clusterrows.on_s3(6, "--peer", "off"), "the same with six brokers and --peer off", ON_S3, cluster=True),
+    "n-kill": Row(clusterrows.lost_sequencer, "kill -9 of the sequencer until a new record is acknowledged",
+                  ("resume_p50_ms", "resume_max_ms"), cluster=True),
+    "n-across": Row(clusterrows.across_brokers, "end to end from one broker to another, three on one directory, beside 5 MB/s",
+                    ("p50_ms", "p99_ms"), cluster=True),
+    "n-catch-up": Row(clusterrows.beside_catch_up, "end to end at 6 MB/s behind the latency of S3, while a reader catches up",
+                      ("p99_ms", "tail_p99_ms", "p99_by_tail", "out_mb_per_s"), cluster=True),
 }
 assert set(targets.TARGETS) <= {*ROWS, *(row + "/pin" for row in ROWS)}

@@ -31,4 +31,9 @@ TARGETS = {
     "k-many": [("records_per_s", "above", 990), ("read_share", "above", 1), ("p99_ms", "below", 1000),
                ("broker_cores", "below", 1), ("peak_rss_mib", "below", 1024), ("store_requests_by_few", "below", 1.2)],
     "m-stream": [("in_out_mb_per_core", "above", 115)],
+    "n-six": [("p50_ms", "below", 400), ("p99_ms", "below", 800), ("store_requests_by_one", "below", 2)],
+    "n-apart": [("p99_ms", "below", 3000)],
+    "n-kill": [("resume_max_ms", "below", 1000)],
+    "n-across": [("p99_ms", "below", 15)],
+    "n-catch-up": [("p99_by_tail", "below", 1.2)],
 }
