@@ -116,7 +116,7 @@ class Partitions(ClusterCase):
 
     def offers_flow(self):
         def offered():
-            return [Metrics(broker.admin).total("weir_peer_bytes_total", 'kind="offer"') for broker in self.brokers]
+            return [Metrics(broker.admin).total("weir_peer_sent_bytes_total", 'kind="offer"') for broker in self.brokers]
         self.sequencer(self.brokers)
         before = offered()
         until(lambda: all(now > then for now, then in zip(offered(), before, strict=True)), RELINK_SECONDS_MAX,

@@ -14,7 +14,7 @@ class RollingUpgrade(ClusterCase):
         return self.weir("feature", "raise", "2", "--bootstrap", broker.address)
 
     def offered_bytes(self):
-        return sum(Metrics(broker.admin).total("weir_peer_bytes_total", 'kind="offer"') for broker in self.brokers)
+        return sum(Metrics(broker.admin).total("weir_peer_sent_bytes_total", 'kind="offer"') for broker in self.brokers)
 
     def test_old_mixed_old_new_and_the_next_level(self):
         old, new = os.environ["WEIR_RELEASED_BINARY"], binary()

@@ -20,13 +20,14 @@ from harness.wait import until
 STEP_SECONDS = seconds("WEIR_STEP_SECONDS", 20)
 # The beat needs a moment to adapt to a load.
 SETTLE_SECONDS = 3
-CROSSING = ("entry", "offer", "beat", "tail")
 # Ethernet, IP and TCP with timestamps.
 PACKET_HEADER_BYTES = 66
-# Per packet, at most: TLS records, the link's frames, and its signs of life, which have no kind.
-LINK_BYTES_MAX = 64
+TLS_RECORD_BYTES = 22
+# Interfaces and brokers are not read at the same moment, and a client asks for metadata now and then.
+TOLERANCE = 0.15
 
-Count = collections.namedtuple("Count", "produced wire packets kinds")
+# `across` and `within` are the bytes that brokers say they sent to other zones and to their own, by kind.
+Count = collections.namedtuple("Count", "produced wire packets across within")
 
 
 class ThreeZones(BrokerCase):
@@ -76,11 +77,12 @@ class ThreeZones(BrokerCase):
 
     def count(self):
         metrics = self.metrics()
-        kinds = collections.Counter()
+        across, within = collections.Counter(), collections.Counter()
         for found in metrics:
-            kinds.update(found.by_label("weir_peer_bytes_total", "kind"))
+            across.update(found.by_label("weir_peer_sent_bytes_total", "kind", 'other_zone="true"'))
+            within.update(found.by_label("weir_peer_sent_bytes_total", "kind", 'other_zone="false"'))
         wire, packets = map(sum, zip(*(zone.sent_across() for zone in self.zones.values()), strict=True))
-        return Count(sum(found.total("weir_flush_bytes_total") for found in metrics), wire, packets, kinds)
+        return Count(sum(found.total("weir_flush_bytes_total") for found in metrics), wire, packets, across, within)
 
     def measure(self, bytes_per_second):
         """What was counted in the middle of a load whose records every zone has read in full."""
@@ -99,28 +101,28 @@ class ThreeZones(BrokerCase):
             self.assertGreaterEqual(self.result(consumer)["batch_bytes"], volume)
         count = Count(*(now - then for now, then in zip(after, before, strict=True)))
         print(f"{count.produced:.0f} bytes produced, {count.wire} across zones ({count.wire / count.produced:.2%}) in "
-              f"{count.packets} packets; the brokers count {dict(count.kinds)} ... ", end="", flush=True)
+              f"{count.packets} packets; the brokers count {dict(count.across)}, and {dict(count.within)} within zones ... ",
+              end="", flush=True)
         return count
 
     def assert_that_the_brokers_counted_it(self, count):
-        counted = sum(count.kinds[kind] for kind in CROSSING)
+        self.assertEqual(set(count.across) - {"hello", "alive", "tail"}, {"entry", "offer", "beat"})
+        counted = count.across.total()
         carried = count.wire - count.packets * PACKET_HEADER_BYTES
-        self.assertGreater(count.kinds["entry"], 0)
-        self.assertGreater(count.kinds["offer"], 0)
-        self.assertGreater(count.kinds["beat"], 0)
-        self.assertLessEqual(carried, counted + count.packets * LINK_BYTES_MAX, "something else crosses")
+        self.assertGreaterEqual(carried, counted * (1 - TOLERANCE), "the brokers count what does not cross")
+        self.assertLessEqual(carried, counted * (1 + TOLERANCE) + count.packets * TLS_RECORD_BYTES, "something else crosses")
 
     def test_at_a_high_load_no_records_cross(self):
         count = self.measure(9_000_000)
         self.assertLess(count.wire, count.produced * 0.02)
-        self.assertGreater(count.kinds["pack"], count.wire, "neighbours share their uploads")
-        self.assertGreater(count.kinds["region"], count.wire, "neighbours share their reads")
+        self.assertGreater(count.within["pack"], count.produced / 10, "neighbours share their uploads")
+        self.assertGreater(count.within["region"], count.produced / 10, "neighbours share their reads")
         self.assert_that_the_brokers_counted_it(count)
 
     def test_at_a_low_load_records_cross_once_on_their_way_to_the_sequencer(self):
         count = self.measure(600_000)
         # Two of three zones are not the sequencer's.
         self.assertAlmostEqual(count.wire / count.produced, 0.75, delta=0.2)
-        self.assertGreater(count.kinds["offer"], count.produced / 2)
-        self.assertLess(count.kinds["entry"], count.produced / 4, "pushed entries carry no records")
+        self.assertGreater(count.across["offer"], count.produced / 2)
+        self.assertLess(count.across["entry"], count.produced / 4, "pushed entries carry no records")
         self.assert_that_the_brokers_counted_it(count)

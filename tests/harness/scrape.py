@@ -18,11 +18,11 @@ class Metrics:
     def total(self, name, labels=""):
         return sum(value for found, have, value in self.rows if found == name and labels in have)
 
-    def by_label(self, name, label):
+    def by_label(self, name, label, labels=""):
         """{value of the label: sum}."""
         sums = {}
         for found, have, value in self.rows:
-            if found == name:
+            if found == name and labels in have:
                 key = dict(pair.split("=", 1) for pair in have.split(",") if "=" in pair).get(label, "").strip('"')
                 sums[key] = sums.get(key, 0) + value
         return sums
