@@ -133,11 +133,18 @@ class Partitions(ClusterCase):
             self.offers_flow()
         self.finish("links silent, then refused")
 
-    def test_links_do_not_make_up_for_a_store_that_is_out_of_reach(self):
+    def test_clients_go_on_when_the_sequencer_alone_cannot_reach_the_store(self):
         self.start([self.with_relayed_store() for _ in range(3)])
         cut_off = self.sequencer(self.brokers)
         self.relays[self.brokers.index(cut_off)].hold()
         self.keep_serving(STEP_SECONDS, "the sequencer lost the store")
+        self.set_all(Relay.restore)
+        self.members(self.brokers)
+        self.served("the return of the store")
+        self.finish("the store lost by one broker")
+
+    def test_links_do_not_make_up_for_a_store_that_nobody_reaches(self):
+        self.start([self.with_relayed_store() for _ in range(3)])
         self.set_all(Relay.hold)
         moment = now_ms()
         time.sleep(STEP_SECONDS)
@@ -145,4 +152,4 @@ class Partitions(ClusterCase):
         self.set_all(Relay.restore)
         self.served("the return of the store")
         self.members(self.brokers)
-        self.finish("the store lost by one broker, then by all")
+        self.finish("the store lost by all")

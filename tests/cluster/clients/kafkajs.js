@@ -11,6 +11,8 @@ const partitions = [...Array(Number(partitionsText)).keys()]
 const sent = partitions.map(() => 0)
 const next = partitions.map(() => 0)
 const retry = { retries: Number.MAX_SAFE_INTEGER, initialRetryTime: 100, maxRetryTime: 500 }
+// kafkajs does not ask for metadata after a time-out, so by default it stays with a paused broker for five minutes.
+const metadataMaxAge = 5000
 let stopped = false
 
 const say = (...words) => process.stdout.write(words.join(' ') + '\n')
@@ -51,9 +53,16 @@ async function main() {
   const admin = client(producerId).admin()
   await admin.createTopics({ topics: [{ topic, numPartitions: partitions.length }] })
   await admin.disconnect()
-  const producer = client(producerId).producer({ idempotent: true, retry })
+  const producer = client(producerId).producer({ idempotent: true, retry, metadataMaxAge })
   await producer.connect()
-  const consumer = client(consumerId).consumer({ groupId: topic, maxWaitTimeInMs: 500, sessionTimeout: 10000 })
+  const consumer = client(consumerId).consumer({
+    groupId: topic,
+    maxWaitTimeInMs: 500,
+    sessionTimeout: 10000,
+    metadataMaxAge,
+    // It then starts again, and only that makes it look for another coordinator.
+    retry: { retries: 1 },
+  })
   await consumer.subscribe({ topics: [topic], fromBeginning: true })
   await Promise.all([consumer.run({ eachMessage }), ...partitions.map((partition) => produce(producer, partition))])
   const end = Date.now() + CATCH_UP_MS_MAX
