@@ -15,7 +15,6 @@ import urllib.request
 
 import servers
 
-HERE = pathlib.Path(__file__).resolve().parent
 # Merges begin a minute after a flush.
 MERGE_SECONDS_MAX = 300
 QUIET_SECONDS = 25
@@ -34,9 +33,9 @@ class Weir(servers.Weir):
         return sum(float(line.split()[-1]) for line in lines if line.split(" ")[0].split("{")[0] == name)
 
 
-def client(broker, what, topic, partitions, size, *options):
-    command = [sys.executable, "-B", str(HERE / "rawclient.py"), what, "--bootstrap", broker.bootstrap, "--topic", topic,
-               "--partitions", str(partitions), "--connections", "1", "--bytes", str(size), *options]
+def client(broker, what, topic, size, *options):
+    command = [broker.binary, "perf", what, topic, "--bootstrap", broker.bootstrap, "--output", "json",
+               "--connections", "1", "--bytes", str(size), *options]
     return subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
 
 
@@ -44,12 +43,12 @@ def finished(process):
     out, _ = process.communicate()
     if process.returncode != 0:
         sys.exit("catchup: a client failed")
-    return json.loads(out)
+    return json.loads(out.splitlines()[-1])
 
 
 def read_seconds(broker, size):
     begun = time.perf_counter()
-    finished(client(broker, "consume", "one", 1, size))
+    finished(client(broker, "consume", "one", size))
     return time.perf_counter() - begun
 
 
@@ -80,9 +79,9 @@ def main():
         with Weir(pathlib.Path(work) / "first", store=store) as broker:
             broker.create_topic("one", 1)
             broker.create_topic("others", 15)
-            write = ("--batch-bytes", str(options.batch_bytes))
-            producers = [client(broker, "produce", "one", 1, size, *write),
-                         client(broker, "produce", "others", 15, size, *write)]
+            write = ("--raw", "--partitions-per-request", "1", "--batch-bytes", str(options.batch_bytes))
+            producers = [client(broker, "produce", "one", size, *write),
+                         client(broker, "produce", "others", size, *write)]
             for producer in producers:
                 finished(producer)
             tail = min(read_seconds(broker, size * 9 // 10) for _ in range(3))
