@@ -33,9 +33,10 @@ Count = collections.namedtuple("Count", "produced wire packets across within")
 class ThreeZones(BrokerCase):
     def setUp(self):
         self.hub, self.zones = network.build(self, ZONES)
-        server = s3.Versitygw()
+        # It keeps objects in memory. A store that stalls on a disk would make the brokers change their sequencer.
+        server = s3.Gofakes3()
         server.host = self.hub.host
-        s3.Versitygw.program()  # It is installed from outside the namespace.
+        s3.Gofakes3.program()  # It is installed from outside the namespace.
         self.addCleanup(server.stop)
         with self.hub.entered():
             server.start()
