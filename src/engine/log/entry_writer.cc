@@ -192,7 +192,13 @@ EntryWriter::Attempt EntryWriter::build_attempt() {
   state::EntryHeader header = next_header();
   header.nonce = attempt.nonce;
   attempt.bytes = state::encode_entry(header, plan.groups, plan.inline_data);
-  attempt.head = attempt.bytes.parts().front();
+  // Records of other brokers are folded along, so that our zone need not read them back.
+  const bool has_foreign_records =
+      !plan.inline_data.empty() &&
+      std::ranges::any_of(plan.groups, [&](const state::CommandGroup& group) {
+        return group.incarnation != header.writer;
+      });
+  attempt.head = has_foreign_records ? attempt.bytes.flatten() : attempt.bytes.parts().front();
   return attempt;
 }
 

@@ -111,13 +111,24 @@ void SpanSource::keep_or_report(const state::SpanInfo& span, Result<SharedBytes>
                                                  {"error", batches.error().message}});
 }
 
-/// What the cache holds has its final offsets already, and was verified when it came.
+/// A region in the cache has its final offsets already, and was verified when it came.
 bool SpanSource::take_cached(const state::SpanInfo& span) {
   RegionKey key = RegionKey::of(span);
   const BytesChain* cached = context_.cache ? context_.cache->peek(key) : nullptr;
-  if (cached == nullptr) return false;
+  if (cached == nullptr) return take_from_held_entry(span);
   loaded_.insert_or_assign(key, cached->flatten());
   return true;
+}
+
+/// The holder of a zone has the records of recent entries as they are stored.
+bool SpanSource::take_from_held_entry(const state::SpanInfo& span) {
+  if (context_.cache == nullptr || !span.object.is_inline) return false;
+  const BytesChain* held = context_.cache->peek(RegionKey::of(span.object, kWholeObject));
+  if (held == nullptr) return false;
+  auto batches = slice_region(held->flatten(), range_of(span));
+  if (batches) batches = copy_final_batches(batches->view(), span, nullptr);
+  if (batches) loaded_.insert_or_assign(RegionKey::of(span), std::move(*batches));
+  return batches.has_value();
 }
 
 const SharedBytes* SpanSource::find(const state::SpanInfo& span) const {

@@ -40,6 +40,7 @@ class SpanSource {
   bool has_failed_for_long(const RegionKey& object);
   rt::Task<bool> store_answers();
   bool take_cached(const state::SpanInfo& span);
+  bool take_from_held_entry(const state::SpanInfo& span);
   void keep_or_report(const state::SpanInfo& span, Result<SharedBytes> batches);
 
   JobContext& context_;
