@@ -6,6 +6,7 @@
 #include "broker/config/config_def.h"
 #include "engine/limits.h"
 #include "engine/segment/region_transform.h"
+#include "engine/store_defaults.h"
 
 namespace weir::app {
 namespace {
@@ -43,18 +44,6 @@ std::optional<std::int64_t> given_integer(const broker::config::StaticValues& gi
   return found == given.end() ? std::nullopt : parse_option(name, found->second);
 }
 
-/// Each entry costs a request, vouchers too (docs/adr/0013-flush-policy.md).
-void pay_for_requests(engine::Options& out) {
-  out.beat.on = true;
-  out.flush_interval_min = 150ms;
-  out.flush_interval_max = 500ms;
-  out.flights_max = 64;
-  out.session_timeout = 30s;
-  out.poll_busy = 200ms;
-  out.poll_idle = 1min;
-  out.tail_check = 2min;
-}
-
 }  // namespace
 
 objstore::StoreKind kind_of(std::string_view url) {
@@ -65,25 +54,6 @@ objstore::StoreKind kind_of(std::string_view url) {
   return bucket.ends_with("--x-s3") ? objstore::StoreKind::s3_express : objstore::StoreKind::s3;
 }
 
-void suit_stores(objstore::StoreKind store, objstore::StoreKind log, engine::Options& out) {
-  if (store == objstore::StoreKind::local && log == objstore::StoreKind::local) return;
-  pay_for_requests(out);
-  if (log == objstore::StoreKind::s3 || log == objstore::StoreKind::gcs) {
-    out.inline_bytes = 640u << 10;
-  } else {
-    // Such a log answers in a tenth of the time, for a fifth of the price at most.
-    out.beat.inline_length = 50ms;
-    out.beat.gathering = 10ms;
-  }
-  if (log == objstore::StoreKind::local) {
-    // Only uploads are paid for.
-    out.beat.entries_cost = false;
-    out.session_timeout = 9s;
-    out.poll_idle.reset();
-    out.poll_busy = 100ms;
-  }
-}
-
 engine::Options engine_options(const BrokerOptions& options, const std::string& version) {
   engine::Options out;
   out.cluster_id = options.cluster_id.value_or("");
@@ -91,8 +61,8 @@ engine::Options engine_options(const BrokerOptions& options, const std::string& 
   out.zone = options.zone;
   out.shared_identity = options.identity == Identity::shared;
   out.software_version = version;
-  suit_stores(kind_of(options.store_url), kind_of(options.log_url.value_or(options.store_url)),
-              out);
+  engine::suit_stores(kind_of(options.store_url),
+                      kind_of(options.log_url.value_or(options.store_url)), out);
   if (options.flush_interval_min) out.flush_interval_min = *options.flush_interval_min;
   if (options.flush_interval_max) out.flush_interval_max = *options.flush_interval_max;
   // One of the two given alone may pass the default of the other.

@@ -16,8 +16,6 @@ namespace weir::app {
 
 /// Returns the kind of store that a valid URL names.
 objstore::StoreKind kind_of(std::string_view url);
-/// The defaults for a data store and a log of these kinds.
-void suit_stores(objstore::StoreKind store, objstore::StoreKind log, engine::Options& out);
 
 engine::Options engine_options(const BrokerOptions& options, const std::string& version);
 engine::MaintenanceOptions maintenance_options(const BrokerOptions& options,

@@ -7,6 +7,7 @@
 #include "base/version.h"
 #include "broker/sign_in/first_user.h"
 #include "engine/cluster_engine.h"
+#include "engine/store_defaults.h"
 #include "rt/asio/file_system.h"
 #include "rt/asio/loop.h"
 #include "rt/asio/random.h"
@@ -24,7 +25,8 @@ constexpr Duration kWorkMax = 5min;
 
 engine::Options visitor_options(const UserInStore& user, rt::Random& random) {
   engine::Options options;
-  suit_stores(kind_of(user.store_url), kind_of(user.log_url.value_or(user.store_url)), options);
+  engine::suit_stores(kind_of(user.store_url), kind_of(user.log_url.value_or(user.store_url)),
+                      options);
   options.cluster_id = user.cluster_id.value_or("");
   options.software_version = version();
   options.found_with_rights = true;

@@ -29,6 +29,20 @@ constexpr OptionSpec kOptions[] = {
      .fallback_note = "3, with --admin 1",
      .least = 1,
      .most = 10'000},
+    {.name = "zones",
+     .kind = OptionKind::integer,
+     .value_name = "N",
+     .help = "Zones over which the brokers are spread; 0 if they name none.",
+     .fallback = "3",
+     .least = 0,
+     .most = 100},
+    {.name = "partitions",
+     .kind = OptionKind::integer,
+     .value_name = "N",
+     .help = "Partitions that share the load; counts for merges.",
+     .fallback = "100",
+     .least = 1,
+     .most = 10'000'000},
     {.name = "retention",
      .kind = OptionKind::duration,
      .value_name = "DURATION",
@@ -59,7 +73,7 @@ constexpr OptionSpec kOptions[] = {
     {.name = "consumers",
      .kind = OptionKind::integer,
      .value_name = "N",
-     .help = "Groups that read each record; counts for traffic between zones.",
+     .help = "Groups that read each record as it arrives, in all zones.",
      .fallback = "1",
      .least = 0,
      .most = 1'000},
@@ -74,7 +88,7 @@ constexpr OptionSpec kOptions[] = {
      .kind = OptionKind::integer,
      .value_name = "N",
      .help = "As for the broker.",
-     .fallback_note = "by the store",
+     .fallback_note = "none",
      .least = 1,
      .most = 1'000'000},
     {.name = "admin",
@@ -128,6 +142,8 @@ CostLoad load_of(const Settings& settings) {
   load.brokers = settings.has("brokers") ? static_cast<std::uint64_t>(settings.integer("brokers"))
                  : settings.has("admin") ? 1
                                          : 3;
+  load.zones = static_cast<std::uint64_t>(settings.integer("zones"));
+  load.partitions = static_cast<std::uint64_t>(settings.integer("partitions"));
   // Data that is kept for ever has no steady monthly bill, so ten years are assumed.
   load.retention = settings.duration("retention").value_or(87'600h);
   if (settings.has("kept-after-delete"))
@@ -167,6 +183,8 @@ std::string text_of(const Bill& bill) {
   if (bill.deleted_bytes > 0)
     text += number(bill.deleted_bytes / 1e9, "%.1f GB") +
             " of the storage are deleted objects; see --kept-after-delete\n";
+  if (bill.merges_fall_behind)
+    text += "merges cannot keep up with this load in so many partitions; see docs/cost.md\n";
   return text;
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cmath>
+#include <optional>
 
 namespace weir::cli {
 namespace {
@@ -14,54 +14,6 @@ constexpr double kGigabyte = 1e9;
 constexpr double kCrossZoneGigabyte = 0.02;
 /// The price for 1,000 calls (aws.amazon.com/kms/pricing).
 constexpr double kKmsCalls = 0.003;
-constexpr double kSegmentBytes = 8 << 20;
-constexpr double kMergedSegmentBytes = 32 << 20;
-/// A reader that is behind asks for about so much at once.
-constexpr double kColdReadBytes = 1 << 20;
-/// The share of creates that find their position taken, where several brokers write.
-constexpr double kLostCreates = 0.15;
-/// How often each broker polls for the entries of others while fetches wait.
-constexpr double kLooksPerSecond = 2;
-/// The rates of a broker that is alone, and of an idle one (a poll and a sign of life).
-constexpr double kLooksAlonePerSecond = 0.2;
-constexpr double kIdleLookSeconds = 10;
-constexpr double kVoucherSeconds = 30;
-
-/// The flush windows, as app/engine_options.cc sets them.
-struct Windows {
-  double budget;
-  double gap_max;
-  double min;
-  double max;
-  double inline_bytes;
-};
-
-Windows windows_of(const CostLoad& load) {
-  Windows w = load.store == objstore::StoreKind::s3_express
-                  ? Windows{20, 0.05, 0.02, 0.1, 1 << 20}
-                  : Windows{5, 0.25, 0.15, 0.5, 256 << 10};
-  if (load.request_budget > 0) {
-    w.budget = load.request_budget;
-    w.gap_max = 5;
-  }
-  return w;
-}
-
-/// Creates and uploads a second of one broker that gets `bytes` a second.
-struct Pace {
-  double creates = 0;
-  double segments = 0;
-};
-
-Pace pace_of(const Windows& w, double bytes, double brokers) {
-  if (bytes <= 0) return {};
-  double rate = 0.8 * w.budget / brokers + 0.5 * bytes / 1e6;
-  double longest = std::max(w.max, w.gap_max * brokers);
-  double every = std::clamp(1 / rate, w.min, longest);
-  if (bytes * std::min(every, w.max) <= w.inline_bytes) return {1 / every, 0};
-  every = std::clamp(2 / rate, w.min, w.max);
-  return {1 / every, std::ceil(bytes * every / kSegmentBytes) / every};
-}
 
 double seconds(Duration d) { return static_cast<double>(d.count()) / 1e9; }
 
@@ -105,33 +57,20 @@ std::optional<double> sum_of(std::string_view text, std::string_view name,
 }  // namespace
 
 Bill estimate(const CostLoad& load) {
-  auto brokers = static_cast<double>(std::max<std::uint64_t>(load.brokers, 1));
-  objstore::PriceTable prices = objstore::list_prices(load.store);
+  const RequestRates rates = request_rates(load);
   Bill bill;
-  Pace pace = pace_of(windows_of(load), load.bytes_per_second / brokers, brokers);
-  bool busy = load.bytes_per_second > 0;
-  double creates = pace.creates * brokers;
-  // Vouchers ride on the entries of a broker that writes anyway.
-  if (!busy && brokers > 1) creates = brokers / kVoucherSeconds;
-  double merged = load.bytes_per_second / kMergedSegmentBytes;
-  bill.writes_per_second = creates * (brokers > 1 && busy ? 1 + kLostCreates : 1) +
-                           pace.segments * brokers + merged + creates / 1'000;
-  // Every broker reads the entries of the others, and looks before it writes.
-  bill.reads_per_second = brokers > 1 ? creates * brokers : 0;
-  bool waiting = load.consumers_wait && busy;
-  if (brokers > 1)
-    bill.reads_per_second += waiting ? brokers * kLooksPerSecond : 0;
-  else
-    bill.reads_per_second += waiting ? kLooksAlonePerSecond : 1 / kIdleLookSeconds;
-  double from_store = load.bytes_per_second * load.reads_from_store;
-  bill.reads_per_second += from_store / kColdReadBytes;
+  bill.writes_per_second = rates.writes;
+  bill.reads_per_second = rates.reads;
+  bill.merges_fall_behind = rates.merges_fall_behind;
+  const double from_store = load.bytes_per_second * load.reads_from_store;
   // Records are written at once and again by a merge.
   bill.written_bytes_per_second = 2 * load.bytes_per_second * load.stored_share;
   bill.read_bytes_per_second = from_store * load.stored_share;
   bill.stored_bytes = load.bytes_per_second * load.stored_share * seconds(load.retention);
-  add_prices(prices, load, bill);
-  bill.zone_transfer = load.bytes_per_second * load.cross_zone_share * (1 + load.consumers) /
-                       kGigabyte * kCrossZoneGigabyte * kSecondsPerMonth;
+  add_prices(objstore::list_prices(load.store), load, bill);
+  const double of_clients = load.bytes_per_second * load.cross_zone_share * (1 + load.consumers);
+  bill.zone_transfer =
+      (of_clients + rates.crossing_bytes) / kGigabyte * kCrossZoneGigabyte * kSecondsPerMonth;
   return bill;
 }
 

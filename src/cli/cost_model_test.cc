@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <cmath>
+
 namespace weir::cli {
 namespace {
 
@@ -38,6 +40,36 @@ TEST(CostModelTest, a_smaller_budget_and_compression_make_it_cheaper) {
   CostLoad compressed = load(10e6, 1);
   compressed.stored_share = 0.25;
   EXPECT_NEAR(estimate(compressed).storage, estimate(load(10e6, 1)).storage / 4, 0.01);
+}
+
+TEST(CostModelTest, with_packers_more_brokers_write_hardly_more) {
+  CostLoad many = load(12e6, 30);
+  EXPECT_LT(estimate(many).writes_per_second, 1.1 * estimate(load(12e6, 3)).writes_per_second);
+  many.zones = 0;
+  EXPECT_GT(estimate(many).writes_per_second, 4 * estimate(load(12e6, 3)).writes_per_second);
+}
+
+TEST(CostModelTest, it_says_when_merges_cannot_keep_up) {
+  CostLoad large = load(1375e6, 6);
+  large.stored_share = 0.17;
+  EXPECT_TRUE(estimate(large).merges_fall_behind);
+  large.partitions = 8;
+  EXPECT_FALSE(estimate(large).merges_fall_behind);
+  EXPECT_FALSE(estimate(load(12e6, 6)).merges_fall_behind);
+}
+
+TEST(CostModelTest, the_extremes_of_the_options_give_a_finite_bill) {
+  for (const double bytes : {1.0, 4e6, 1e12, 9e18})
+    for (const std::uint64_t brokers : {1u, 2u, 10'000u})
+      for (const std::uint64_t zones : {0u, 1u, 100u})
+        for (const std::uint64_t partitions : {1u, 10'000'000u}) {
+          CostLoad extreme = load(bytes, brokers);
+          extreme.zones = zones;
+          extreme.partitions = partitions;
+          const Bill bill = estimate(extreme);
+          EXPECT_TRUE(std::isfinite(bill.total()) && bill.writes_per_second > 1)
+              << bytes << " " << brokers << " " << zones << " " << partitions;
+        }
 }
 
 TEST(CostModelTest, every_store_has_its_prices) {
