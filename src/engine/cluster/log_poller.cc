@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "api/peer_endpoint.h"
+
 namespace weir::engine {
 
 namespace {
@@ -102,8 +104,10 @@ Duration LogPoller::pause() const {
 }
 
 Duration LogPoller::unlooked_max() const {
-  const bool urgent = has_security(parts_.follower.state()) && !parts_.membership.alone();
-  return urgent ? std::min(kSecurityPause, options_.tail_check) : options_.tail_check;
+  if (parts_.membership.alone() || !std::ranges::any_of(options_.endpoints, api::is_peer))
+    return options_.tail_check;
+  const Duration most = std::min(options_.tail_check, options_.session_timeout / 2);
+  return has_security(parts_.follower.state()) ? std::min(kSecurityPause, most) : most;
 }
 
 /// Where each look costs money, looks that find nothing make the next ones rarer.

@@ -74,6 +74,7 @@ Result<void> Follower::offer(Position at, const SharedBytes& entry) {
          "two stores were mixed. Stop all brokers of this cluster and restore one consistent copy");
     return fail(ErrorCode::corrupt, halted_);
   }
+  note_read();
   return fold(*view, where);
 }
 
@@ -95,7 +96,7 @@ Result<void> Follower::fold(const state::EntryView& entry, const std::string& wh
       {static_cast<std::int64_t>(at.value), static_cast<std::int64_t>(folded.outcomes.size()),
        (loop_.now() - begun) / 1us});
   bytes_folded_ += entry.whole.size();
-  note_read();
+  last_read_ = loop_.now();
   // An entry may raise the level; its own outcomes are of the level before, but nobody may rely on
   // a state that has another meaning now.
   WEIR_TRY(check_level(state_.level(), where));
@@ -116,9 +117,9 @@ rt::Task<Result<bool>> Follower::read_next() {
     co_return with_context(found.error(), "reading the commit log");
   }
   WEIR_CO_TRY(co_await confirm(at));
+  note_read();
   // Somebody else was faster; what was read says nothing any more.
   if (at != next()) co_return true;
-  note_read();
   if (*found)
     WEIR_CO_TRY(offer(at, **found));
   else
@@ -147,6 +148,7 @@ void Follower::note_truncated(Position at) {
   hooks_.readability_changed();
 }
 
+/// Only the store itself can end trouble with it; what other brokers say does not.
 void Follower::note_read() {
   last_read_ = loop_.now();
   unanswered_since_.reset();
@@ -261,7 +263,7 @@ rt::Task<void> Follower::prove_barriers() {
     std::uint64_t covers = barrier_wanted_;
     if (hooks_.follow_tail && barrier_at_store_ <= barrier_proved_ &&
         co_await hooks_.follow_tail()) {
-      note_read();
+      last_read_ = loop_.now();
       note_barriers_proved(covers);
       continue;
     }

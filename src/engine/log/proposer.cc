@@ -110,6 +110,8 @@ void Proposer::on_folded(const state::Folded& folded) {
       continue;
     if (outcome.refusal == api::Refusal::not_registered)
       continue;  // Stays pending until membership registers again.
+    // A stopping broker has given these commands up, and the sequencer wrote them all the same.
+    if (queue_.empty() && writer_.stopping()) break;
     if (queue_.empty() || outcome.counter != queue_.first()) {
       parts_.follower.halt(
           "the log holds commands of this broker that it did not write; another process uses the "

@@ -225,7 +225,10 @@ rt::Task<Result<UploadedSegment>> FlushQueue::store(const Object& object,
   // A packer that is far behind would date its next segment too early again.
   const auto packer = object.segment ? std::nullopt : packer_.packer_for(stored_bytes);
   if (packer) {
-    if (auto packed = co_await packer_.pack(*packer, regions)) co_return packed;
+    const bool own = *packer == parts_.proposer.incarnation();
+    auto packed = co_await packer_.pack(*packer, regions);
+    // Our own packer, unless it refused, has made all attempts that the store is going to get.
+    if (packed || (own && !packed.error().is(ErrorCode::precondition))) co_return packed;
   }
   co_return co_await uploader_.upload(std::move(regions));
 }

@@ -116,9 +116,9 @@ rt::Task<Result<BytesChain>> Packer::on_pack(Incarnation from, SharedBytes bytes
 }
 
 rt::Task<Result<UploadedSegment>> Packer::add(Incarnation from, Regions regions) {
-  if (stopping_) co_return fail(ErrorCode::unavailable, "it is leaving");
+  if (stopping_) co_return fail(ErrorCode::precondition, "it is leaving");
   if (bytes_held_ + regions.data.size() > kHeldBytesMax)
-    co_return fail(ErrorCode::unavailable, "it is busy");
+    co_return fail(ErrorCode::precondition, "it is busy");
   const MonoTime now = parts_.loop.now();
   std::erase_if(regulars_, [&](const auto& each) { return now - each.second > kRegularFor; });
   regulars_[from] = now;

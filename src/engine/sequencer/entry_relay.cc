@@ -100,7 +100,13 @@ rt::Task<void> EntryRelay::catch_up() {
   follower.progress().notify_all();
 }
 
-rt::Task<Result<BytesChain>> EntryRelay::on_tail(Incarnation, SharedBytes) {
+rt::Task<Result<BytesChain>> EntryRelay::on_tail(Incarnation from, SharedBytes) {
+  // Our own barriers may be waiting for a broker's answer, and this one would wait behind them. If
+  // only later brokers are answered, nobody waits in a circle.
+  const state::BrokerState* asker = parts_.follower.state().broker(from);
+  const state::BrokerState* self = parts_.follower.state().broker(parts_.roster.self());
+  if (!asker || !self || asker->registered < self->registered)
+    co_return fail(ErrorCode::unavailable, "it registered later than the caller");
   WEIR_CO_TRY(co_await parts_.follower.barrier_at_store(parts_.loop.now() + kTailWait));
   co_return encode_position(parts_.follower.next());
 }

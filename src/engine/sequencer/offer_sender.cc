@@ -25,7 +25,9 @@ bool OfferSender::hand_on() {
       queue.offers_are_empty())
     return false;
   const std::optional<Incarnation> to = choice_.other();
-  if (!to) return false;
+  // A broker that has lost the store cannot serve its clients. It must not stay registered through
+  // vouchers that another one writes.
+  if (!to || !parts_.follower.trouble().empty()) return false;
   const bool opens = !round_ || round_->to != *to || round_->at != parts_.follower.next();
   // An offer for a position that is taken would be sent in vain.
   if (opens && relay_.behind()) return true;

@@ -9,6 +9,8 @@ namespace weir::engine {
 namespace {
 /// Brokers that write for themselves share the entries of one beat, but none waits longer.
 constexpr Duration kRivalGapMax = 1500ms;
+/// A quick refusal of a barrier does no harm, and a slow one must not be waited for again.
+constexpr Duration kSlowRefusal = 500ms;
 }  // namespace
 
 Sequencer::Sequencer(SequencerParts parts)
@@ -61,7 +63,12 @@ void Sequencer::on_folded(const state::EntryView& entry) {
 
 rt::Task<bool> Sequencer::follow_tail() {
   const std::optional<Incarnation> sequencer = choice_.other();
-  co_return sequencer&& co_await relay_.follow_tail_of(*sequencer);
+  if (!sequencer) co_return false;
+  const MonoTime asked = parts_.loop.now();
+  if (co_await relay_.follow_tail_of(*sequencer)) co_return true;
+  if (parts_.loop.now() - asked >= kSlowRefusal)
+    choice_.note_failure(*sequencer, "it does not find the end of the log");
+  co_return false;
 }
 
 bool Sequencer::writes_for_all() const {

@@ -165,6 +165,35 @@ TEST_F(SequencerTest, a_barrier_sees_an_entry_that_the_sequencer_has_not_heard_o
   EXPECT_GT(count(b(), "weir_log_tails_told_total"), told);
 }
 
+TEST_F(SequencerTest, two_brokers_that_ask_each_other_for_the_tail_do_not_wait_in_a_circle) {
+  start_three();
+  a()->will_stop();
+  std::optional<Result<void>> at_a;
+  std::optional<Result<void>> at_b;
+  begin(a(), a()->barrier(soon("a")), at_a);
+  begin(b(), b()->barrier(soon("b")), at_b);
+  world_.run_for(100ms);
+  EXPECT_TRUE(at_a && *at_a && at_b && *at_b);
+}
+
+TEST_F(SequencerTest, a_sequencer_that_cannot_read_delays_one_barrier_and_not_the_next) {
+  start_three();
+  a().log.reads_fail = true;
+  ASSERT_TRUE(get(node("b"), b()->barrier(soon("b"))));
+  EXPECT_TRUE(get(node("b"), b()->barrier(b()->loop().now() + 100ms)));
+}
+
+TEST_F(SequencerTest, a_broker_that_has_links_but_no_store_is_not_ready_and_is_expired) {
+  start_three();
+  c().log.reads_fail = c().log.creates_unclear = true;
+  for (int second = 0; second < 600 && a()->catalog().brokers().size() == 3; ++second) {
+    ASSERT_TRUE(writes(a(), at_));
+    world_.run_for(1s);
+  }
+  EXPECT_FALSE(c()->ready());
+  EXPECT_EQ(a()->catalog().brokers().size(), 2u);
+}
+
 TEST_F(SequencerTest, nonsense_from_a_peer_is_refused) {
   start_three();
   using enum peers::Kind;
