@@ -109,7 +109,8 @@ rt::Task<Result<void>> Producer::ensure_producer_id() {
     Error error = answer ? to_error(answer->error_code) : answer.error();
     bool again = answer ? traits_of(answer->error_code).retriable : is_retriable(error);
     if (!again || !co_await cluster_.pause(attempt, deadline))
-      co_return with_context(error, "asking for a producer id");
+      co_return with_context(error,
+                             "asking for a producer id, which takes the right to write to a topic");
   }
   co_return Result<void>();
 }

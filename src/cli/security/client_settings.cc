@@ -117,7 +117,10 @@ Result<client::Credentials> credentials_of_options(const Sources& in) {
 
 Result<client::Credentials> read_credentials(Sources& in) {
   Result<client::Credentials> credentials = credentials_in_file(in);
-  if (in.settings.has("user")) credentials = credentials_of_options(in);
+  // Who names a file with a user means that user, whatever WEIR_USER says.
+  const bool file_names_user = credentials && !credentials->user.empty();
+  if (in.settings.is_given("user") || (in.settings.has("user") && !file_names_user))
+    credentials = credentials_of_options(in);
   if (!credentials) return credentials;
   if (const auto mechanism =
           in.option_or("sasl-mechanism", in.take({"sasl.mechanism", "sasl.mechanisms"}))) {

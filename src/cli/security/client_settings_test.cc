@@ -46,6 +46,12 @@ TEST(ClientSettings, options_count_before_the_file) {
   EXPECT_EQ(got.tls->material.trusted->bytes.reveal(), "ca\r\n");
 }
 
+TEST(ClientSettings, the_user_of_the_file_counts_before_the_variable) {
+  const Environment admin{{"WEIR_USER", "admin"}, {"WEIR_PASSWORD", "mine"}};
+  EXPECT_EQ(read({}, kJava, admin)->cluster.credentials->user, "filed");
+  EXPECT_EQ(read({}, "security.protocol=SASL_SSL", admin)->cluster.credentials->user, "admin");
+}
+
 TEST(ClientSettings, a_password_never_goes_to_another_user) {
   EXPECT_TRUE(read({"--user=u"}, kJava)->cluster.credentials->password.empty());
   EXPECT_EQ(read({}, kJava, {{"WEIR_PASSWORD", "mine"}})->cluster.credentials->password.reveal(),
