@@ -42,8 +42,8 @@ void EntryRelay::push(const state::EntryView& entry) {
       entry.inline_bytes > 0 ? entry.whole.slice(0, entry.inline_offset) : entry.whole;
   std::map<std::string, Incarnation> relays;
   for (const api::BrokerInfo& broker : parts_.follower.state().brokers()) {
-    if (broker.incarnation == entry.header.writer || !api::peer_endpoint_of(broker) ||
-        !mesh->reachable(broker.incarnation))
+    if (broker.incarnation == entry.header.writer || broker.incarnation == parts_.roster.self() ||
+        !api::peer_endpoint_of(broker) || !mesh->reachable(broker.incarnation))
       continue;
     if (broker.zone && broker.zone != parts_.options.zone)
       relays.try_emplace(*broker.zone, broker.incarnation);

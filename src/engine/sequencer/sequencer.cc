@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/peer_endpoint.h"
 #include "base/narrow.h"
 
 namespace weir::engine {
@@ -54,11 +55,19 @@ void Sequencer::on_folded(const state::EntryView& entry) {
   // leaves writes that one entry and no more.
   const state::State& state = parts_.follower.state();
   const state::BrokerState* broker = state.broker(writer);
-  if (writer != self && state.is_registered(self) && broker &&
-      broker->registered != entry.header.position)
-    timing_.note_rival(writer, parts_.loop.now());
   choice_.note_entry_of(writer);
-  is_sequencer_.set(choice_.applies() && !choice_.other() ? 1 : 0);
+  const std::optional<Incarnation> sequencer = choice_.other();
+  const bool is_sequencer = choice_.applies() && !sequencer;
+  is_sequencer_.set(is_sequencer ? 1 : 0);
+  if (writer == self || !state.is_registered(self) || !broker ||
+      broker->registered == entry.header.position)
+    return;
+  // The sequencer is no rival, or its successor would leave it turns that nobody takes.
+  if (writer != sequencer) timing_.note_rival(writer, parts_.loop.now());
+  // A writer without links has told nobody, and the offers here are void until their owners know.
+  if (is_sequencer &&
+      (!api::peer_endpoint_of(broker->info) || !parts_.roster.mesh()->reachable(writer)))
+    relay_.push(entry);
 }
 
 rt::Task<bool> Sequencer::follow_tail() {
@@ -91,8 +100,9 @@ EntryTiming::Pace Sequencer::pace() const {
   if (!options.entries_cost) return {.gathering = options.gathering};
   const Duration gap = options.inline_length.value_or(std::min(beat.length(), kSharedBeatMax));
   const auto rivals = narrow<std::int64_t>(timing_.rivals(parts_.loop.now()));
+  // A sequencer tries again soon after a lost create, or one rival could hold up all the others.
   return {std::min(gap * (rivals + 1), kRivalGapMax), options.gathering,
-          rivals > 0 && beat.is_inline()};
+          rivals > 0 && beat.is_inline() && desk_.waiting().empty()};
 }
 
 std::optional<MonoTime> Sequencer::next_entry() {

@@ -109,6 +109,25 @@ TEST_F(SequencerTest, a_sequencer_that_stops_hands_the_role_on) {
   expect_b_took_over(0);
 }
 
+TEST_F(SequencerTest, a_new_sequencer_does_not_take_the_last_one_for_a_rival) {
+  start_three();
+  both_write();
+  node("a").kill();
+  for (int i = 0; i < 5; ++i) EXPECT_LE(both_write(), kSharedBeatMax + 50ms) << i;
+}
+
+TEST_F(SequencerTest, the_sequencer_pushes_the_entries_of_a_broker_without_links) {
+  start_three();
+  SteeredBroker& unlinked = steered(paid_options("d", "d"));
+  world_.run_for(2s);
+  ASSERT_TRUE(get(node("c"), c()->barrier(soon("c"))));
+  c().log.reads_fail = true;
+  ASSERT_TRUE(writes(unlinked, at_));
+  ASSERT_TRUE(get(node("a"), a()->barrier(soon("a"))));
+  world_.run_for(10ms);
+  EXPECT_EQ(c()->folded(), unlinked->folded());
+}
+
 TEST_F(SequencerTest, an_offer_that_misses_its_entry_is_in_the_next_one) {
   start_three();
   a().log.create_takes = 300ms;
