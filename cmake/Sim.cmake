@@ -3,6 +3,7 @@
 file(GLOB WEIR_SIM_SOURCES CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/tests/sim/*.cc")
 set(WEIR_SIM_TESTS ${WEIR_SIM_SOURCES})
 list(FILTER WEIR_SIM_TESTS INCLUDE REGEX "_test\\.cc$")
+list(FILTER WEIR_SIM_TESTS EXCLUDE REGEX "/goals_test\\.cc$")
 list(FILTER WEIR_SIM_SOURCES EXCLUDE REGEX "_(test|main)\\.cc$")
 
 add_library(weir_sim_parts STATIC EXCLUDE_FROM_ALL ${WEIR_SIM_SOURCES})
@@ -21,4 +22,9 @@ if(WEIR_SIM_TESTS AND NOT WEIR_FUZZ)
   target_link_libraries(weir_sim_test PRIVATE weir_sim_parts gtest gmock gtest_main)
   add_test(NAME weir_sim COMMAND weir_sim_test)
   set_tests_properties(weir_sim PROPERTIES TIMEOUT 300)
+
+  # These tests move gigabytes, so the suite `sim` runs them and the unit suites do not.
+  add_executable(weir_sim_goals EXCLUDE_FROM_ALL "${CMAKE_SOURCE_DIR}/tests/sim/goals_test.cc")
+  weir_use_precompiled(weir_sim_goals weir_test_pch)
+  target_link_libraries(weir_sim_goals PRIVATE weir_sim_parts weir_app gtest gmock gtest_main)
 endif()

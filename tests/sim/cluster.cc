@@ -36,9 +36,10 @@ Cluster::Cluster(rt::sim::SimWorld& world, Checker& checker, ClusterOptions opti
 
 Cluster::~Cluster() = default;
 
-engine::Options Cluster::engine_options(const Broker& broker) const {
+engine::Options Cluster::engine_options(std::size_t index) const {
   engine::Options options = options_.engine;
-  options.endpoints.push_back({"PLAINTEXT", "plaintext", broker.host, kPort});
+  options.endpoints.push_back({"PLAINTEXT", "plaintext", host(index), kPort});
+  if (options_.zones > 0) options.zone = "z" + std::to_string(index % options_.zones + 1);
   options.software_version = "sim";
   return options;
 }
@@ -74,9 +75,10 @@ void Cluster::start(std::size_t index) {
                                .log = log,
                                .bucket = bucket_,
                                .weather = weather_,
+                               .messages = messages_,
                                .checker = checker_};
   broker.process =
-      &broker.node->make<BrokerProcess>(*broker.node, shared, options_, engine_options(broker));
+      &broker.node->make<BrokerProcess>(*broker.node, shared, options_, engine_options(index));
   ++broker.generation;
   broker.inspected.reset();
   broker.node->spawn(broker.process->run());
@@ -92,7 +94,15 @@ bool Cluster::paused(std::size_t broker) const {
   return alive(broker) && brokers_[broker].node->paused();
 }
 
+Teamwork Cluster::teamwork() const {
+  Teamwork sum = teamwork_of_the_dead_;
+  for (const Broker& broker : brokers_)
+    if (broker.process) sum.add(broker.process->metrics());
+  return sum;
+}
+
 void Cluster::gone(Broker& broker, bool silently) {
+  if (broker.process) teamwork_of_the_dead_.add(broker.process->metrics());
   broker.node = nullptr;
   broker.process = nullptr;
   for (std::weak_ptr<Waiting>& weak : std::exchange(broker.waiting, {})) {
@@ -134,7 +144,7 @@ void Cluster::stop(std::size_t index, Duration bound) {
       Broker& b = brokers_[index];
       if (!b.node || b.generation != generation) return;
       if (b.process->stopped() && b.node->running() == 0) {
-        b.process = nullptr;
+        teamwork_of_the_dead_.add(std::exchange(b.process, nullptr)->metrics());
         b.node->exit();
         gone(b, false);
       } else if (last) {

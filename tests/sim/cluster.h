@@ -18,7 +18,9 @@
 #include "rt/sim/node.h"
 #include "rt/sim/world.h"
 #include "tests/sim/canary.h"
+#include "tests/sim/faulty_mesh.h"
 #include "tests/sim/s3_bucket.h"
+#include "tests/sim/teamwork.h"
 #include "tests/sim/weather.h"
 
 namespace weir::sim {
@@ -28,6 +30,10 @@ std::string_view to_string(Backend backend);
 
 struct ClusterOptions {
   std::size_t brokers = 2;
+  /// The brokers are dealt to so many zones in turn.
+  std::size_t zones = 0;
+  /// The brokers call each other.
+  bool links = false;
   Backend backend = Backend::memory_log;
   engine::Options engine;
   std::size_t cache_bytes = 1u << 20;
@@ -70,6 +76,9 @@ class Cluster {
   Checker& checker() { return checker_; }
   Weather& weather() { return weather_; }
   void clear_weather() { weather_ = options_.fair_weather; }
+  MessageWeather& messages() { return messages_; }
+  /// Sums up all processes so far, the dead ones too.
+  Teamwork teamwork() const;
   S3Bucket& bucket() { return bucket_; }
   /// Adds an event to the trace, and to the log lines.
   void note(const char* what, std::uint64_t value);
@@ -142,12 +151,14 @@ class Cluster {
   void inspect(Broker& broker);
   void report_starts(const state::State& state);
   void gone(Broker& broker, bool silently);
-  engine::Options engine_options(const Broker& broker) const;
+  engine::Options engine_options(std::size_t index) const;
 
   rt::sim::SimWorld& world_;
   Checker& checker_;
   ClusterOptions options_;
   Weather weather_;
+  MessageWeather messages_;
+  Teamwork teamwork_of_the_dead_;
   CanaryAnswers answers_;
   const rt::Clock* true_clock_ = nullptr;
   bool right_time_marked_ = false;

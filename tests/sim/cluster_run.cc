@@ -5,6 +5,7 @@
 #include "tests/sim/maintenance.h"
 #include "tests/sim/maintenance_canaries.h"
 #include "tests/sim/set_up.h"
+#include "tests/sim/trials.h"
 
 namespace weir::sim {
 
@@ -192,7 +193,7 @@ void ClusterRun::begin() {
     nemesis_->add_client_host(host);
   }
   add_readers();
-  if (options_.workload == Workload::groups) add_group();
+  if (options_.workload == Workload::groups || options_.workload == Workload::peers) add_group();
   if (options_.workload == Workload::weather) add_committer();
 }
 
@@ -203,7 +204,8 @@ void ClusterRun::struggle() {
            checker_.records_sent() >= options_.records;
   };
   while (!enough() && checker_.findings().size() < kFindingsMax) {
-    if (!run_for(nemesis_->strike())) return;
+    const bool slowly = options_.workload == Workload::peers && world_.random().below(16) == 0;
+    if (!run_for(slowly ? nemesis_->strike_slowly() : nemesis_->strike())) return;
     if (world_.now() - begun > kRunMax) {
       checker_.report(Violation::stuck,
                       "too few records were sent: " + std::to_string(checker_.records_sent()));
@@ -214,12 +216,20 @@ void ClusterRun::struggle() {
 
 void ClusterRun::recover() {
   cluster_->note("mend", 0);
+  teamwork_under_faults_ = cluster_->teamwork();
   nemesis_->mend();
   admin_->finish();
   if (!run_while([&] { return !admin_->done() || !cluster_->all_ready(); }, kRecoveryMax))
     checker_.report(Violation::stuck, "not all brokers became ready after the last fault");
   end(clients_running_);
   if (!members_.empty()) recover_group();
+  if (!run_while([this] { return nemesis_->strangers_wait(); }, kRecoveryMax))
+    checker_.report(Violation::stuck, "a stranger's connection to a peer port stays open");
+}
+
+void ClusterRun::check_teamwork() {
+  if (!run_task(try_teamwork(*admin_caller_), kRunMax))
+    checker_.report(Violation::stuck, "the trial of teamwork did not end");
 }
 
 void ClusterRun::end(const std::vector<Client*>& clients) {
@@ -303,6 +313,7 @@ Report ClusterRun::report() {
   report.records_read = checker_.records_read();
   report.faults = nemesis_->faults();
   report.faults_by_kind = nemesis_->by_kind();
+  if (cluster_->options().links) report.teamwork = teamwork_under_faults_;
   report.virtual_seconds = static_cast<double>(world_.now().time_since_epoch() / 1ms) / 1000;
   world_.note("end", report.records_acknowledged ^ report.records_read << 32);
   report.trace_hash = world_.trace_hash();
@@ -322,6 +333,7 @@ Report ClusterRun::run() {
                            [](const Finding& f) { return f.kind == Violation::stuck; });
   if (go_on() && !stuck) {
     if (!cluster_->options().life) check_members();
+    if (options_.workload == Workload::peers) check_teamwork();
     if (maintains()) await_clean_store();
     cluster_->let_live();
     read_everything();

@@ -39,6 +39,8 @@ class ClusterRun {
   void recover();
   /// Clients end what they have begun.
   void end(const std::vector<Client*>& clients);
+  /// Once the faults are over, the brokers must find back to working together in every way.
+  void check_teamwork();
   void recover_group();
   void check_members();
   void await_clean_store();
@@ -62,7 +64,8 @@ class ClusterRun {
   /// Runs the world for `time`; returns false if the run ends early.
   bool run_for(Duration time);
   bool maintains() const {
-    return options_.workload == Workload::maintenance || options_.workload == Workload::weather;
+    return options_.workload == Workload::maintenance || options_.workload == Workload::weather ||
+ options_.workload == Workload::peers;
   }
   void tend();
   Report report();
@@ -72,6 +75,7 @@ class ClusterRun {
   Checker checker_;
   GroupChecker group_checker_{checker_};
   std::string set_up_;
+  Teamwork teamwork_under_faults_;
   std::unique_ptr<Cluster> cluster_;
   std::unique_ptr<Nemesis> nemesis_;
   rt::sim::SimNode* clients_ = nullptr;

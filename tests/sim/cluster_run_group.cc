@@ -36,6 +36,9 @@ void ClusterRun::add_group() {
   const std::optional<TopicId> topic = add_lasting_topic(kGroupTopic, kGroupPartitions);
   if (!topic) return;
   const Protocols protocols = draw_protocols(options_.canary, random);
+  // Its slow faults pause a broker for two sessions.
+  if (options_.workload == Workload::peers)
+    group_checker_.allow_absence(cluster_->options().engine.session_timeout * 2);
   // One in three as a load balancer spreads them.
   const bool spread = random.below(3) == 0;
   const std::uint64_t count = 3 + random.below(3);

@@ -55,7 +55,7 @@ void GroupChecker::lives(const std::string& name, MonoTime sent) {
     const auto found = partition.holders.find(name);
     if (found == partition.holders.end() || !found->second.superseded) continue;
     const Duration since = sent - *found->second.superseded;
-    if (since <= kStaleMax) continue;
+    if (since <= stale_max_) continue;
     checker_.report(Violation::two_owners, "partition " + std::to_string(number) + ": " + name +
                                                " is a member " + std::to_string(since / 1ms) +
                                                " ms after another one began to work on it");

@@ -50,6 +50,8 @@ class GroupChecker {
   void lives(const std::string& name, MonoTime sent);
   /// A broker that was away for so long may accept a heartbeat of a member that is out.
   static constexpr Duration kStaleMax = 15s;
+  /// This is for runs whose faults keep a broker away for longer.
+  void allow_absence(Duration time) { stale_max_ = kStaleMax + time; }
 
   /// What was known of a partition's committed offset before a request began.
   struct Known {
@@ -102,6 +104,7 @@ class GroupChecker {
   Checker& checker_;
   std::map<std::int32_t, Partition> partitions_;
   std::map<std::pair<std::int32_t, std::int32_t>, std::string> owners_;
+  Duration stale_max_ = kStaleMax;
   std::uint64_t commits_ = 0;
   std::uint64_t late_landings_ = 0;
 };

@@ -21,68 +21,66 @@ void Nemesis::start_later(std::size_t broker, Duration after) {
 }
 
 Duration Nemesis::strike() {
+  if (cluster_.options().links && random_.below(2) == 0) return strike_peers();
   bool files = cluster_.options().backend == Backend::files;
   if (!client_hosts_.empty() && random_.below(4) == 0) {
-    bad_network();
+    const std::string& client = client_hosts_[random_.below(client_hosts_.size())];
+    bad_network(client, cluster_.host(any_broker()));
     return between(random_, 300ms, 3s);
   }
   switch (random_.below(13)) {
     case 0:
-    case 1: kill_one(); break;
+    case 1: kill_one(any_broker()); break;
     case 2: kill_all(); break;
     case 3:
-    case 4: pause_one(12s); break;
-    case 5: stop_one(); break;
+    case 4: pause_one(any_broker(), 12s); break;
+    case 5: stop_one(any_broker()); break;
     case 6: files ? power_loss() : bad_weather(); break;
     case 7: partition(); break;
     case 8: clock_jump(); break;
     case 9: full_disk(); break;
-    case 10: vanish_one(); break;
+    case 10: vanish_one(any_broker()); break;
     default: files ? bad_disk() : bad_weather(); break;
   }
   return between(random_, 300ms, 4s);
 }
 
-void Nemesis::kill_one() {
-  std::size_t broker = random_.below(cluster_.size());
+void Nemesis::kill_one(std::size_t broker) {
   note("kill", broker);
   cluster_.kill(broker);
   start_later(broker, between(random_, 50ms, 6s));
 }
 
-void Nemesis::vanish_one() {
-  std::size_t broker = random_.below(cluster_.size());
+void Nemesis::vanish_one(std::size_t broker) {
   note("vanish", broker);
   cluster_.vanish(broker);
   start_later(broker, between(random_, 1s, 6s));
 }
 
-void Nemesis::bad_network() {
+void Nemesis::bad_network(const std::string& caller, const std::string& broker) {
   rt::sim::SimFabric& fabric = cluster_.world().fabric();
-  const std::string& client = client_hosts_[random_.below(client_hosts_.size())];
-  const std::string& broker = cluster_.host(random_.below(cluster_.size()));
   switch (random_.below(4)) {
     case 0:
       note("reset");
-      fabric.reset_connections(client, broker);
+      fabric.reset_connections(caller, broker);
       return;
     case 1:
       note("slow link");
-      fabric.set_link(client, broker, {20ms, 300ms, 20, 100'000});
+      fabric.set_link(caller, broker, {20ms, 300ms, 20, 100'000});
       cluster_.world().after(between(random_, 500ms, 6s), nullptr,
-                             [&fabric, client, broker] { fabric.set_link(client, broker, {}); });
+                             [&fabric, caller, broker] { fabric.set_link(caller, broker, {}); });
       return;
     case 2:
       note("one-way cut");
-      fabric.block(broker, client);
+      fabric.block(broker, caller);
       break;
     default:
       note("cut");
-      fabric.partition(client, broker);
+      fabric.partition(caller, broker);
       break;
   }
   cluster_.world().after(between(random_, 100ms, 10s), nullptr,
-                         [&fabric, client, broker] { fabric.heal(client, broker); });
+                         [&fabric, caller, broker] { fabric.heal(caller, broker); });
 }
 
 void Nemesis::kill_all() {
@@ -93,8 +91,7 @@ void Nemesis::kill_all() {
   }
 }
 
-void Nemesis::pause_one(Duration time_max) {
-  std::size_t broker = random_.below(cluster_.size());
+void Nemesis::pause_one(std::size_t broker, Duration time_max) {
   note("pause", broker);
   if (!cluster_.alive(broker) || cluster_.paused(broker)) return;
   cluster_.pause(broker);
@@ -105,8 +102,7 @@ void Nemesis::pause_one(Duration time_max) {
   });
 }
 
-void Nemesis::stop_one() {
-  std::size_t broker = random_.below(cluster_.size());
+void Nemesis::stop_one(std::size_t broker) {
   note("stop", broker);
   cluster_.stop(broker, 5s);
   start_later(broker, between(random_, 5s, 8s));
@@ -119,7 +115,7 @@ void Nemesis::power_loss() {
 }
 
 void Nemesis::partition() {
-  std::size_t broker = random_.below(cluster_.size());
+  std::size_t broker = any_broker();
   note("partition", broker);
   cluster_.cut(broker);
   cluster_.world().after(between(random_, 100ms, 8s), nullptr,
@@ -129,7 +125,7 @@ void Nemesis::partition() {
 void Nemesis::clock_jump() {
   // Retention is right as long as most clocks are: only the first broker's is far off.
   bool one_only = cluster_.options().one_wrong_clock;
-  std::size_t broker = one_only ? 0 : random_.below(cluster_.size());
+  std::size_t broker = one_only ? 0 : any_broker();
   note("clock jump", broker);
   constexpr Duration kYear = 24h * 365;
   cluster_.jump_clock(broker, one_only ? pick<Duration>(random_, {kYear, kYear, -kYear, -50min})
@@ -224,9 +220,8 @@ void Nemesis::mend() {
     disk.fail_next(0);
   }
   cluster_.world().fabric().heal_all();
-  for (const std::string& client : client_hosts_)
-    for (std::size_t i = 0; i < cluster_.size(); ++i)
-      cluster_.world().fabric().set_link(client, cluster_.host(i), {});
+  cluster_.world().fabric().reset_links();
+  cluster_.messages() = {};
   for (std::size_t i = 0; i < cluster_.size(); ++i) {
     cluster_.heal(i);
     cluster_.resume(i);

@@ -22,6 +22,8 @@ class Nemesis {
   Duration strike();
   /// Like `strike`, with faults that outlast real deadlines and sessions.
   Duration strike_slowly();
+  /// Tells whether a stranger's connection to a peer port is still open.
+  bool strangers_wait() const { return strangers_ && strangers_->running() > 0; }
   /// Mends everything: brokers run, nothing is cut, the weather is fair.
   void mend();
   std::uint64_t faults() const { return faults_; }
@@ -29,20 +31,31 @@ class Nemesis {
 
  private:
   void note(const char* what, std::uint64_t value = 0);
-  void kill_one();
+  std::size_t any_broker() { return random_.below(cluster_.size()); }
+  void kill_one(std::size_t broker);
   void kill_all();
-  void pause_one(Duration time_max);
+  void pause_one(std::size_t broker, Duration time_max);
   void restart_first();
-  void stop_one();
+  void stop_one(std::size_t broker);
   void power_loss();
   void partition();
-  void vanish_one();
-  void bad_network();
+  void vanish_one(std::size_t broker);
+  void bad_network(const std::string& caller, const std::string& broker);
   void clock_jump();
   void bad_weather();
   void long_bad_weather();
   void bad_disk();
   void full_disk();
+  /// Injects a fault between brokers that have links.
+  Duration strike_peers();
+  void bad_link();
+  void split_brokers();
+  void silence(std::size_t from, std::size_t to, Duration time);
+  void lay_ambush();
+  void hit(std::size_t broker);
+  void bad_messages();
+  void cut_off_store(std::size_t broker);
+  void send_strangers();
   /// Starts the broker after a delay, unless it runs by then.
   void start_later(std::size_t broker, Duration after);
   void clear_weather_after(Duration time);
@@ -50,6 +63,7 @@ class Nemesis {
   Cluster& cluster_;
   rt::Random& random_;
   std::vector<std::string> client_hosts_;
+  rt::sim::SimNode* strangers_ = nullptr;
   /// Bad weather of one kind ends when its turn is still the newest.
   std::uint64_t weather_turn_ = 0;
   std::uint64_t faults_ = 0;

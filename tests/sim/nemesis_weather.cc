@@ -4,15 +4,16 @@
 namespace weir::sim {
 
 Duration Nemesis::strike_slowly() {
+  if (cluster_.options().links && random_.below(3) == 0) return strike_peers();
   const bool files = cluster_.options().backend == Backend::files;
   switch (random_.below(12)) {
-    case 0: kill_one(); break;
+    case 0: kill_one(any_broker()); break;
     case 1: files ? power_loss() : kill_all(); break;
-    case 2: stop_one(); break;
+    case 2: stop_one(any_broker()); break;
     case 3: restart_first(); break;
     case 4:
     case 5:
-    case 6: pause_one(cluster_.options().engine.session_timeout * 2 + 5s); break;
+    case 6: pause_one(any_broker(), cluster_.options().engine.session_timeout * 2 + 5s); break;
     case 7: files ? full_disk() : long_bad_weather(); break;
     default: files ? bad_disk() : long_bad_weather(); break;
   }

@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "api/peer_endpoint.h"
 #include "broker/handlers/handlers.h"
 #include "broker/server_options.h"
 #include "commitlog/object_log.h"
@@ -47,6 +48,13 @@ void BrokerProcess::open_memory() {
     log_ = std::make_unique<commitlog::ObjectLog>(*store_, node_.random());
   else
     log_ = std::make_unique<FaultyLog>(shared_.log, node_, shared_.weather);
+}
+
+void BrokerProcess::open_links() {
+  links_ = std::make_unique<peers::testing::SimMesh>(node_, logger_, metrics_);
+  mesh_ = std::make_unique<FaultyMesh>(links_->mesh(), node_, shared_.messages);
+  const peers::Address address = links_->address();
+  engine_options_.endpoints.push_back(api::peer_endpoint(address.at, address.key));
 }
 
 commitlog::CommitLog& BrokerProcess::log_of_engine() {
@@ -129,6 +137,8 @@ rt::Task<Result<void>> BrokerProcess::start() {
   parts.maintenance_store = maintenance_store_.get();
   parts.workers = &node_.workers();
   if (options_.servers && !witness_) parts.peers = &peers_;
+  if (options_.links) open_links();
+  parts.mesh = mesh_.get();
   engine_ = std::make_unique<engine::ClusterEngine>(parts, engine_options_);
   if (spoiled_log_) spoiled_log_->set_engine(engine_.get());
   if (options_.backend == Backend::files) watch_room();

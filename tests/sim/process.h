@@ -14,6 +14,7 @@
 #include "engine/cluster_engine.h"
 #include "engine/members/lock_file_witness.h"
 #include "objstore/file/file_store.h"
+#include "peers/testing/sim_mesh.h"
 #include "rt/sim/file_system.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/faulty_store.h"
@@ -42,6 +43,7 @@ class BrokerProcess {
     commitlog::CommitLog& log;
     S3Bucket& bucket;
     const Weather& weather;
+    MessageWeather& messages;
     Checker& checker;
   };
   BrokerProcess(rt::sim::SimNode& node, Shared shared, const ClusterOptions& options,
@@ -51,6 +53,7 @@ class BrokerProcess {
   rt::Task<void> run();
   rt::Task<void> stop(MonoTime deadline);
   engine::ClusterEngine* engine() { return engine_.get(); }
+  Metrics& metrics() { return metrics_; }
   bool serving() const { return serving_; }
   const std::optional<Error>& failure() const { return failure_; }
   bool stopped() const { return stopped_; }
@@ -59,6 +62,7 @@ class BrokerProcess {
   Result<void> open_files();
   Result<void> start_server();
   void open_memory();
+  void open_links();
   rt::Task<Result<void>> open_s3();
   rt::Task<Result<void>> start();
   /// Tells the engine how much room the disk has, now and from now on.
@@ -87,6 +91,8 @@ class BrokerProcess {
   std::unique_ptr<SpoiledReplaceLog> spoiled_log_;
   std::unique_ptr<engine::LockFileWitness> witness_;
   engine::PeerWatch peers_;
+  std::unique_ptr<peers::testing::SimMesh> links_;
+  std::unique_ptr<FaultyMesh> mesh_;
   HastyConfigs hasty_configs_;
   std::unique_ptr<engine::ClusterEngine> engine_;
   std::unique_ptr<broker::Broker> broker_;

@@ -57,6 +57,8 @@ class Remote {
     rt::sim::SimWorld& world = node_.world();
     const bool writes = access != Access::read;
     Fate fate = draw_fate(weather_, world.random(), writes);
+    if (const auto cut = weather_.cut_off.find(node_.host()); cut != weather_.cut_off.end())
+      fate = cut->second;
     Duration there = draw_travel(weather_, world.random());
     Duration back = draw_travel(weather_, world.random());
     if (access == Access::write) there += draw_lag(weather_.write_lag, world.random());

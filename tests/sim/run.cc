@@ -9,8 +9,8 @@ namespace weir::sim {
 
 namespace {
 /// In the order of `Workload`.
-constexpr std::array<std::string_view, 5> kWorkloads{"engine", "broker", "maintenance", "groups",
-                                                     "weather"};
+constexpr std::array<std::string_view, 6> kWorkloads{"engine", "broker", "maintenance", "groups",
+                                                     "weather", "peers"};
 }  // namespace
 
 std::optional<Workload> workload_named(std::string_view name) {
@@ -38,6 +38,7 @@ std::string to_text(const Report& report) {
                 static_cast<unsigned long long>(report.trace_hash), report.set_up.c_str(),
                 report.findings.size());
   std::string text = line;
+  if (report.teamwork != Teamwork()) text += report.teamwork.text();
   for (const Finding& finding : report.findings)
     text += "  " + std::string(to_string(finding.kind)) + ": " + finding.text + "\n";
   return text;

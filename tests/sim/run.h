@@ -10,6 +10,7 @@
 #include "tests/sim/canary.h"
 #include "tests/sim/checker.h"
 #include "tests/sim/limits.h"
+#include "tests/sim/teamwork.h"
 
 namespace weir::sim {
 
@@ -19,6 +20,7 @@ enum class Workload : std::uint8_t {
   maintenance,  // as engine, with maintenance at high speed and an audit of the store at the end
   groups,       // as engine, and members of a group beside the writers and readers
   weather,      // as maintenance, with few clients, real deadlines, long faults and wrong clocks
+  peers,        // five brokers in three zones that work together, with groups and maintenance
 };
 std::optional<Workload> workload_named(std::string_view name);
 std::string_view to_string(Workload workload);
@@ -40,6 +42,8 @@ struct Report {
   std::uint64_t records_read = 0;
   std::uint64_t faults = 0;
   std::map<std::string, std::uint64_t> faults_by_kind;
+  /// This covers the time of the faults.
+  Teamwork teamwork;
   double virtual_seconds = 0;
   std::uint64_t trace_hash = 0;
   std::vector<Finding> findings;

@@ -86,6 +86,45 @@ void draw_weather(ClusterOptions& cluster, rt::Random& random) {
   engine.snapshot_interval_min = 3s;
 }
 
+/// The sizes that decide how a flush travels are scaled down to what the writers send in a beat.
+void draw_peers(ClusterOptions& cluster, rt::Random& random) {
+  cluster.brokers = 5;
+  cluster.backend = random.below(4) == 0 ? Backend::s3 : Backend::object_log;
+  cluster.cache_bytes = pick<std::size_t>(random, {100'000, 8u << 20});
+  cluster.rest_max = 500ms;
+  cluster.one_wrong_clock = true;
+  cluster.fair_weather.latency_max = pick<Duration>(random, {10ms, 60ms, 120ms});
+  cluster.fair_weather.time_out =
+      cluster.backend == Backend::s3 ? objstore::s3::kRequestTimeout : objstore::kAttemptCreateMax;
+  engine::Options& engine = cluster.engine = production_limits(cluster.backend);
+  engine.inline_bytes = pick<std::size_t>(random, {1'500, 4'000});
+  engine.beat.pack_below_bytes = pick<std::size_t>(random, {2'000, 5'000});
+  engine.segment_bytes = pick<std::size_t>(random, {3'000, engine.segment_bytes});
+  engine.session_timeout = pick<Duration>(random, {9s, engine.session_timeout});
+  switch (random.below(8)) {
+    case 0:
+    case 1:
+      // These are the settings for a log on S3 Express.
+      engine.beat.inline_length = 50ms;
+      engine.beat.gathering = 10ms;
+      engine.inline_bytes /= 5;
+      break;
+    case 2: engine.beat.requests_per_second = 10; break;
+    default: break;
+  }
+  engine.maintenance = draw_brisk_maintenance(random);
+  engine.snapshot_entries = pick<std::uint64_t>(random, {20, 60});
+  engine.snapshot_interval_min = 3s;
+}
+
+/// This draws nothing, so the seeds that tests/canaries names for `weather` stay as they are.
+bool has_links(const RunOptions& options) {
+  constexpr std::uint64_t kWeatherSeedsKept = 120;
+  if (options.workload == Workload::peers) return true;
+  if (options.workload == Workload::weather && options.seed <= kWeatherSeedsKept) return false;
+  return options.canary == Canary::none && options.seed % 3 == 0;
+}
+
 }  // namespace
 
 ClusterOptions draw_cluster(const RunOptions& options, rt::Random& random) {
@@ -125,6 +164,13 @@ ClusterOptions draw_cluster(const RunOptions& options, rt::Random& random) {
   if (options.workload == Workload::weather) draw_weather(cluster, random);
   engine.feature_level = FeatureLevel(random.below(3) == 0 ? api::kFeatureLevelNewest : 1);
   cluster.raises_level = engine.feature_level.value == 1 && random.below(2) == 0;
+  if (options.workload == Workload::peers) {
+    draw_peers(cluster, random);
+    cluster.raises_level = random.below(3) == 0;
+    cluster.engine.feature_level = FeatureLevel(cluster.raises_level ? 1 : api::kFeatureLevelNewest);
+  }
+  cluster.links = cluster.brokers > 1 && has_links(options);
+  if (cluster.links) cluster.zones = options.workload == Workload::peers ? 3 : random.below(3);
   return cluster;
 }
 
@@ -138,7 +184,12 @@ WriterOptions draw_writer(const RunOptions& options, PartitionRef at, rt::Random
   writer.codec = pick(random, {codec::Codec::none, codec::Codec::none, codec::Codec::lz4});
   writer.pace = pick<Duration>(random, {500ms, 2s, 5s});
   writer.time_out = pick<Duration>(random, {500ms, 2s, 5s});
-  if (options.workload == Workload::maintenance)
+  if (options.workload == Workload::peers) {
+    writer.gap_max = pick<Duration>(random, {0ms, 50ms, 300ms});
+    writer.time_out = pick<Duration>(random, {1s, 5s, 30s});
+    writer.retry_pause = 200ms;
+  }
+  if (options.workload == Workload::maintenance || options.workload == Workload::peers)
     writer.tombstones_percent = pick<std::uint32_t>(random, {0, 10, 30});
   if (options.workload == Workload::weather) {
     writer.retries = pick(random, {Retries::idempotent, Retries::none});
@@ -168,6 +219,7 @@ std::string to_text(const ClusterOptions& cluster) {
                      std::to_string(engine.session_timeout / 1s) + " s";
   text += ", level " + std::to_string(engine.feature_level.value);
   if (cluster.raises_level) text += " and raised";
+  if (cluster.links) text += ", links, " + std::to_string(cluster.zones) + " zones";
   if (cluster.start_clock_error != 0s)
     text += ", a clock off by " + std::to_string(cluster.start_clock_error / 1min) + " min";
   if (cluster.flaws.ignores_checksums) text += ", checksums ignored";

@@ -34,8 +34,8 @@ struct Arguments {
 
 constexpr std::string_view kUsage =
     "usage: weir_sim [--seed N | --seeds A..B] [--jobs J] [--twice] [--canary NAME | --canaries]\n"
-    "                [--list-canaries] [--workload engine|broker|groups|maintenance|weather]\n"
-    "                [--records N] [--verbose]\n";
+    "                [--workload engine|broker|groups|maintenance|weather|peers]\n"
+    "                [--list-canaries] [--records N] [--verbose]\n";
 
 std::optional<std::uint64_t> number(std::string_view text) {
   std::uint64_t value = 0;
@@ -107,7 +107,7 @@ std::string replay_command(const Arguments& arguments, std::uint64_t seed) {
 
 int run_seeds(const Arguments& arguments) {
   std::uint64_t failed = 0, records = 0;
-  std::vector<std::string> commands;
+  Teamwork teamwork;
   bool many = arguments.last > arguments.first;
   std::vector<Job> jobs;
   for (std::uint64_t seed = arguments.first; seed <= arguments.last; ++seed) {
@@ -117,6 +117,7 @@ int run_seeds(const Arguments& arguments) {
   }
   run_jobs(jobs, arguments.jobs, [&](const Job& job, const Ended& ended) {
     records += ended.records;
+    teamwork.add(ended.text);
     if (!many || ended.failed()) std::printf("%s", ended.text.c_str());
     std::fflush(stdout);
     if (!ended.failed()) return;
@@ -126,6 +127,7 @@ int run_seeds(const Arguments& arguments) {
                 command.c_str());
     std::fflush(stdout);
   });
+  if (many && teamwork != Teamwork()) std::printf("%s", teamwork.text().c_str());
   if (many)
     std::printf("%zu seeds, %llu records, %llu failed\n", jobs.size(),
                 static_cast<unsigned long long>(records), static_cast<unsigned long long>(failed));

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "base/endian.h"
+#include "base/narrow.h"
 #include "engine/limits.h"
 #include "rt/sim/disk.h"
 #include "state/limits.h"
@@ -21,6 +22,11 @@ constexpr Duration kLargeTimeOut = 5s;
 constexpr std::uint64_t kRoomBytes = kDiskReserveBytes / 3;
 constexpr Duration kFreeingMax = 10min;
 constexpr int kFillingLooks = 10;
+/// A broker avoids a peer that has failed for up to a minute, and so does its mesh.
+constexpr Duration kTeamworkMax = 3min;
+/// The load is high in some rounds of a tide. The beat needs the others to forget that.
+constexpr int kRoundsPerTide = 60;
+constexpr int kHighRounds = 8;
 
 /// The first broker's answer, or a failure in its place.
 template <class Answer>
@@ -136,7 +142,44 @@ rt::Task<std::optional<Error>> send_settings(Caller& caller, std::size_t bytes) 
   co_return answer.failure;
 }
 
+/// The broker writes a record, and reads the newest ones after a barrier.
+rt::Task<void> write_and_read(engine::ClusterEngine& engine, api::ProduceItem item) {
+  constexpr std::uint32_t kFetchBytes = 1u << 20;
+  const PartitionRef at = item.at;
+  std::ignore = co_await engine.barrier(deadline_at(engine));
+  const std::optional<api::PartitionInfo> before = engine.catalog().partition(at);
+  if (!before) co_return;
+  std::ignore = co_await engine.produce({std::move(item)}, deadline_at(engine));
+  api::FetchOptions options;
+  options.bytes_max = kFetchBytes;
+  options.deadline = deadline_at(engine);
+  std::ignore = co_await engine.fetch({{at, before->end, kFetchBytes}}, options, nullptr);
+}
+
 }  // namespace
+
+rt::Task<void> try_teamwork(Caller& caller) {
+  Cluster& cluster = caller.cluster();
+  const PartitionRef at{co_await create_topic(caller, {"tide", 1, 1, {}}), PartitionIndex(0)};
+  const Teamwork before = cluster.teamwork();
+  const MonoTime give_up = caller.loop().now() + kTeamworkMax;
+  for (int round = 0; !cluster.teamwork().missing_since(before).empty(); ++round) {
+    if (caller.loop().now() >= give_up)
+      co_return cluster.checker().report(
+          Violation::stuck, "in fair weather there are no " + cluster.teamwork().missing_since(before));
+    const bool high = round % kRoundsPerTide / kHighRounds == 1;
+    const std::size_t bytes = high ? 2 * cluster.options().engine.beat.pack_below_bytes : 1;
+    for (std::size_t i = 0; i < cluster.size(); ++i) {
+      const MadeBatch batch = make_batch({.count = 1,
+                                          .value_bytes_max = narrow<std::uint32_t>(bytes),
+                                          .timestamp = caller.loop().wall_now()},
+                                         caller.random());
+      if (engine::ClusterEngine* engine = cluster.serving(i))
+        cluster.node(i)->spawn(write_and_read(*engine, item_of(at, batch)));
+    }
+    co_await rt::sleep_for(caller.loop(), engine::kSharedBeatMax);
+  }
+}
 
 rt::Task<void> try_long_outage(Caller& caller) {
   Cluster& cluster = caller.cluster();

@@ -20,5 +20,8 @@ rt::Task<void> try_late_clock(Caller& caller);
 rt::Task<void> try_full_disk(Caller& caller);
 /// A command near the size limit, or above it, is answered, and the broker goes on writing.
 rt::Task<void> try_large_command(Caller& caller);
+/// Under a load that rises and falls, the brokers work together in every way (teamwork.h). Needs
+/// links, zones, a beat and feature level 2.
+rt::Task<void> try_teamwork(Caller& caller);
 
 }  // namespace weir::sim

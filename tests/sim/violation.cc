@@ -25,6 +25,7 @@ std::string_view to_string(Violation kind) {
     case Violation::unloadable: return "unloadable";
     case Violation::unfit_store: return "unfit store";
     case Violation::wrong_time: return "wrong time";
+    case Violation::stranger_served: return "stranger served";
     case Violation::resurrected: return "resurrected";
     case Violation::tombstone_gone: return "tombstone gone";
     case Violation::uncompacted: return "uncompacted";

@@ -29,6 +29,7 @@ enum class Violation : std::uint8_t {
   unloadable,     // a snapshot was written that does not load
   unfit_store,    // a broker starts on a store that ignores conditions
   wrong_time,     // the offset for a time lies behind a record of that time
+  stranger_served,  // the peer port accepts a caller that is no broker of the cluster
   // Compacted topics: compacted_view.h.
   resurrected,     // a record that was gone is there again, or an older one than what is gone
   tombstone_gone,  // before delete.retention.ms

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <string>
 
 #include "base/time.h"
 #include "rt/random.h"
@@ -26,6 +28,8 @@ struct Lag {
   Duration min{};
   Duration max{};
 };
+
+enum class Fate : std::uint8_t { done, refused, no_space, request_lost, reply_lost, late };
 
 /// Rates are per million operations.
 struct Weather {
@@ -54,9 +58,9 @@ struct Weather {
   bool down = false;
   /// Writes find no space.
   bool full = false;
+  /// These hosts do not reach the store: every operation of theirs has this fate.
+  std::map<std::string, Fate> cut_off;
 };
-
-enum class Fate : std::uint8_t { done, refused, no_space, request_lost, reply_lost, late };
 
 /// What becomes of one operation.
 Fate draw_fate(const Weather& weather, rt::Random& random, bool writes);

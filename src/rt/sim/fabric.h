@@ -36,6 +36,8 @@ class SimFabric {
   void set_link(const std::string& from, const std::string& to, const LinkOptions& options) {
     links_[{from, to}] = options;
   }
+  /// Gives all links the default options again.
+  void reset_links() { links_.clear(); }
   /// Nothing arrives at `to` from `from`, until unblocked. What was sent meanwhile arrives then.
   void block(const std::string& from, const std::string& to) { blocked_.insert({from, to}); }
   void unblock(const std::string& from, const std::string& to);
