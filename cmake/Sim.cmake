@@ -26,5 +26,5 @@ if(WEIR_SIM_TESTS AND NOT WEIR_FUZZ)
   # These tests move gigabytes, so the suite `sim` runs them and the unit suites do not.
   add_executable(weir_sim_goals EXCLUDE_FROM_ALL "${CMAKE_SOURCE_DIR}/tests/sim/goals_test.cc")
   weir_use_precompiled(weir_sim_goals weir_test_pch)
-  target_link_libraries(weir_sim_goals PRIVATE weir_sim_parts weir_app gtest gmock gtest_main)
+  target_link_libraries(weir_sim_goals PRIVATE weir_sim_parts gtest gmock gtest_main)
 endif()

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <functional>
 
-#include "app/engine_options.h"
+#include "engine/store_defaults.h"
 #include "tests/sim/draw.h"
 #include "tests/sim/timed_cluster.h"
 
@@ -19,7 +19,7 @@ constexpr std::size_t kMegabyte = 1'000'000;
 
 TimedCluster::Options on_s3(StoreKind log, std::size_t bytes_per_second) {
   TimedCluster::Options options;
-  app::suit_stores(StoreKind::s3, log, options.engine);
+  engine::suit_stores(StoreKind::s3, log, options.engine);
   if (log == StoreKind::s3_express) options.log = {.write = {5ms, 20ms}, .read = {5ms, 20ms}};
   options.bytes_per_second = bytes_per_second;
   options.batch_bytes = bytes_per_second / 1'000;

@@ -1,5 +1,6 @@
 #include "tests/sim/set_up.h"
 
+#include "engine/store_defaults.h"
 #include "objstore/limits.h"
 #include "objstore/s3/limits.h"
 #include "state/limits.h"
@@ -22,15 +23,7 @@ engine::Options production_limits(Backend backend) {
     jobs.clock_interval_idle = 1min;
     return engine;
   }
-  engine.beat.on = true;
-  engine.flush_interval_min = 150ms;
-  engine.flush_interval_max = 500ms;
-  engine.inline_bytes = 640u << 10;
-  engine.flights_max = 64;
-  engine.session_timeout = 30s;
-  engine.poll_busy = 200ms;
-  engine.poll_idle = 1min;
-  engine.tail_check = 2min;
+  engine::suit_stores(objstore::StoreKind::s3, objstore::StoreKind::s3, engine);
   return engine;
 }
 

@@ -1,10 +1,10 @@
 // EntryRelay: tells the other brokers of entries and of the end of the log, so that they need not
 // ask the store.
 //
-// An entry is pushed by its writer, and only after the writer has folded it. It crosses to each
-// other zone once, and is passed on there. A push may be lost: when this broker hears of a position
-// that does not arrive soon, it reads the log. The answer about the tail comes from a barrier that
-// began after the question arrived.
+// An entry is pushed by its writer, or by the sequencer if that has no link to the writer, and only
+// after the sender has folded it. It crosses to each other zone once, and is passed on there. A
+// push may be lost: when this broker hears of a position that does not arrive soon, it reads the
+// log. The answer about the tail comes from a barrier that began after the question arrived.
 //
 // Used on the engine's loop; `stop`, then `join`. Tested in sequencer_test.cc.
 #pragma once
@@ -18,7 +18,7 @@ class EntryRelay {
  public:
   explicit EntryRelay(SequencerParts parts);
 
-  /// Call this for each entry that this broker has written, right after its fold.
+  /// Call this right after the fold of the entry.
   void push(const state::EntryView& entry);
   /// Another broker has folded every position before `next`.
   void heard_of(Position next);
