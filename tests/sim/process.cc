@@ -16,6 +16,7 @@ namespace {
 constexpr Duration kStartMax = 15s;
 constexpr const char* kRoot = "/srv/weir";
 constexpr Duration kStartPause = 500ms;
+constexpr Duration kCallsPoll = 10ms;
 
 bool may_pass(const Error& error) {
   return error.is(ErrorCode::unavailable) || error.is(ErrorCode::timed_out) ||
@@ -177,6 +178,8 @@ rt::Task<void> BrokerProcess::stop(MonoTime deadline) {
   co_await engine_->stop(deadline);
   co_await peers_.join();
   if (witness_) co_await witness_->withdraw();
+  // Simulated clients call the engine directly, so no server has waited for their last requests.
+  while (s3_ && node_.running() > 1) co_await rt::sleep_for(node_.loop(), kCallsPoll);
   if (s3_) co_await s3_->stack().stop();
   stopped_ = true;
 }
