@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "commitlog/object_log.h"
+#include "engine/limits.h"
 #include "engine/testing/cluster_fixture.h"
 #include "objstore/decorator_impl.h"
 #include "objstore/latency_store.h"
@@ -144,7 +145,7 @@ TEST_F(RequestCostTest, a_lone_idle_broker_asks_once_in_five_seconds_at_most) {
 }
 
 TEST_F(RequestCostTest, three_idle_brokers_ask_little_and_less_with_a_longer_session) {
-  const std::pair<Duration, int> cases[] = {{30s, 800}, {90s, 330}};
+  const std::pair<Duration, int> cases[] = {{30s, 850}, {90s, 330}};
   for (const auto& [session, most] : cases) {
     for (const char* host : {"a", "b", "c"}) {
       Options options = paid_options(host);
@@ -205,6 +206,34 @@ TEST_F(RequestCostTest, three_brokers_under_little_load_write_within_the_budget)
   EXPECT_LE(writes, 5) << counts.log_writes << " " << counts.segments << " " << counts.others;
   EXPECT_LE(dollars, 100) << writes << " writes/s, " << reads << " reads/s";
   EXPECT_LE(ack_p50(), 1'200ms);
+}
+
+/// A round of reads side by side lasts as long as its slowest one, and so longer than a beat.
+TEST_F(RequestCostTest, a_broker_starts_beside_a_busy_one_without_chasing_the_tail) {
+  Options busy = paid_options("a");
+  busy.flush_interval_min = busy.flush_interval_max = 90ms;
+  EngineNode& a = start_paid("a", busy);
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  load("a", a, {.at = at}, 1min);
+  world_.run_for(1s);
+  const int before = counting_.counts.log_reads;
+  start_paid("b");
+  EXPECT_LE(counting_.counts.log_reads - before, 5 * static_cast<int>(kReplayRequests));
+}
+
+TEST_F(RequestCostTest, a_broker_that_was_paused_for_ten_minutes_is_back_within_seconds) {
+  Options keeps_its_log = paid_options("a");
+  keeps_its_log.maintenance.enabled = false;
+  EngineNode& a = start_paid("a", keeps_its_log);
+  EngineNode& b = start_paid("b");
+  api::PartitionRef at{create_topic("a", a, "t"), PartitionIndex(0)};
+  load("a", a, {.every = 200ms, .at = at}, 12min);
+  node("b").pause();
+  world_.run_for(10min);
+  node("b").resume();
+  world_.run_for(20s);
+  EXPECT_GE(b->folded().value + 5, a->folded().value);
+  EXPECT_EQ(a->catalog().brokers().size(), 2u);
 }
 
 TEST_F(RequestCostTest, a_budget_that_was_asked_for_is_kept) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 
 #include "api/peer_endpoint.h"
 
@@ -9,6 +10,9 @@ namespace weir::engine {
 
 namespace {
 constexpr Duration kRetryPause = 2s;
+/// A look that finds so many entries in a row goes on with large reads. One by one, a broker that
+/// was paused would barely gain on a busy cluster.
+constexpr int kFarBehindEntries = 16;
 /// A client that asked so recently may ask again.
 constexpr Duration kAtWork = 30s;
 /// A user or a right that was taken away is gone on every broker within about this time.
@@ -145,7 +149,10 @@ rt::Task<void> LogPoller::run() {
     }
     auto found = co_await parts_.follower.read_next();
     adapt_pause(found && *found);
-    while (found && *found && !stopping_) found = co_await parts_.follower.read_next();
+    for (int read = 1; found && *found && !stopping_; ++read) {
+      if (read % kFarBehindEntries == 0) std::ignore = co_await parts_.follower.replay();
+      found = co_await parts_.follower.read_next();
+    }
     if (!found) parts_.logger.warn("log_read_failed", {{"error", describe(found.error())}});
     if (parts_.loop.now() - tail_checked >= options_.tail_check) {
       tail_checked = parts_.loop.now();

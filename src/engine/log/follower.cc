@@ -201,14 +201,24 @@ rt::Task<Result<std::vector<SharedBytes>>> Follower::read_ahead(Position from) {
 }
 
 rt::Task<Result<void>> Follower::replay() {
+  // The slowest of many reads takes longer than a busy cluster needs for its next entry, so only a
+  // single read can be expected to find the tail.
+  bool near_tail = false;
   for (;;) {
     Position at = next();
     MonoTime started = loop_.now();
-    auto entries = log_.reads_one_by_one()
+    const bool ahead = log_.reads_one_by_one() && !near_tail;
+    auto entries = ahead
                        ? co_await read_ahead(at)
-                       : co_await log_.read_many(at, kReplayEntries, kReplayBytes);
+                       : co_await log_.read_many(at, near_tail ? 1 : kReplayEntries, kReplayBytes);
     if (!entries && entries.error().is(ErrorCode::precondition)) note_truncated(at);
     if (!entries) co_return with_context(entries.error(), "replaying the commit log");
+    near_tail = ahead && entries->size() < kReplayRequests;
+    // A barrier or the entry writer may have folded the first ones meanwhile.
+    if (const std::uint64_t folded = next().value - at.value; folded < entries->size()) {
+      entries->erase(entries->begin(), entries->begin() + static_cast<std::ptrdiff_t>(folded));
+      at = next();
+    }
     WEIR_CO_TRY(co_await confirm(at));
     if (at != next()) continue;
     if (entries->empty()) {

@@ -59,7 +59,13 @@ std::size_t Batcher::segment_bytes(std::size_t flush_bytes) const {
 
 std::size_t Batcher::inline_bytes_max() const {
   bool room = parts_.follower.state().inline_bytes_live() < kInlineBytesLiveMax;
-  return room && beat_inline_.value_or(true) ? std::min(options_.inline_bytes, kInlineBytesMax) : 0;
+  if (!room || !beat_inline_.value_or(true)) return 0;
+  const std::size_t most = std::min(options_.inline_bytes, kInlineBytesMax);
+  if (!options_.beat.on) return most;
+  // A new sequencer needs a second to learn the load, and allows inline records until then. So a
+  // broker takes at most twice its share, or a third, which costs one upload to send across zones.
+  const std::size_t brokers = std::clamp<std::size_t>(parts_.roster.linked().size(), 2, 6);
+  return most * 2 / brokers;
 }
 
 rt::Task<void> Batcher::run() {

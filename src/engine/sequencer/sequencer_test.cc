@@ -213,6 +213,15 @@ TEST_F(SequencerTest, a_broker_that_has_links_but_no_store_is_not_ready_and_is_e
   EXPECT_EQ(a()->catalog().brokers().size(), 2u);
 }
 
+TEST_F(SequencerTest, a_broker_sends_no_more_than_twice_its_share_inline_whatever_the_beat_says) {
+  start_three();
+  ASSERT_TRUE(writes(b(), at_, testing::noise(600'000)));
+  EXPECT_EQ(b().store.uploads, 0);
+  world_.run_for(30s);
+  ASSERT_TRUE(writes(b(), at_, testing::noise(800'000)));
+  EXPECT_EQ(b().store.uploads, 1);
+}
+
 TEST_F(SequencerTest, nonsense_from_a_peer_is_refused) {
   start_three();
   using enum peers::Kind;
