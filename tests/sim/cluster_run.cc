@@ -252,7 +252,8 @@ void ClusterRun::check_members() {
     if (engine::ClusterEngine* engine = cluster_->serving(i)) expected.push_back(engine->node_id());
   std::sort(expected.begin(), expected.end());
   for (std::size_t i = 0; i < cluster_->size(); ++i) {
-    BrokerView view;
+    // The task goes on if it does not end in time.
+    auto& view = clients_->make<BrokerView>();
     if (!run_task(read_members(*admin_caller_, i, view), kRecoveryMax)) {
       checker_.report(Violation::stuck, "b" + std::to_string(i + 1) + " does not answer");
       return;
