@@ -175,7 +175,8 @@ constexpr OptionSpec kOptions[] = {
      .kind = OptionKind::duration,
      .value_name = "DURATION",
      .help = "Longest time to collect records for one write to the store.",
-     .fallback_note = "by the store: 5ms for files, 500ms for S3",
+     .fallback_note =
+         "by the store: 5ms for files; 500ms for S3, where a sequencer needs 285ms at most",
      .from_environment = true},
     {.name = "segment-bytes",
      .kind = OptionKind::size,
@@ -186,8 +187,8 @@ constexpr OptionSpec kOptions[] = {
     {.name = "inline-bytes",
      .kind = OptionKind::size,
      .value_name = "SIZE",
-     .help =
-         "A flush up to this size is written into the log entry itself; 0 never, at most 15MiB.",
+     .help = "A flush up to this size is written into the log entry itself; 0 never, at most "
+             "15MiB. On a bucket, the brokers of a cluster share it.",
      .fallback_note = "by the log: 1MiB for files, 640KiB for S3",
      .from_environment = true},
     {.name = "request-budget",

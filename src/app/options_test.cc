@@ -239,6 +239,7 @@ TEST_F(OptionsTest, errors_say_what_where_and_what_to_do) {
       {{"--zone-of", "10.1.0.0/16="}, {"RANGE=ZONE"}},
       {{"--zone-of", "10.1.0.0/16=auto"}, {"name of a zone"}},
       {{"--zone-of", "10.1.0.0/16=a\x1b"}, {"control characters"}},
+      {{"--zone-of", "10.1.0.0/16=a;10.2.0.0/16=b"}, {"several rules", "commas"}},
       {{"--zone-of", "10.1.0.0/33=a"}, {"from 0 to 32"}},
       {{"--zone-of", "a=10.1.0.0/16"}, {"neither a range", "--listen"}},
       {{"--zone-of", "::1=a", "--zone-of", "0::1/128=b"}, {"second zone"}},

@@ -36,6 +36,7 @@ Result<void> read_zone_of(const cli::Setting& setting, BrokerOptions& options) {
     return wrong(setting, "is not of the form RANGE=ZONE or LISTENER=ZONE, as in 10.1.0.0/16=a");
   const std::string clients = setting.text.substr(0, equals);
   const std::string zone = setting.text.substr(equals + 1);
+  if (zone.contains('=')) return wrong(setting, "holds several rules; separate them with commas");
   if (zone == "auto") return wrong(setting, "needs the name of a zone; only --zone can be auto");
   if (const std::string problem = zone_name_problem(zone); !problem.empty())
     return wrong(setting, "names a zone that " + problem);
