@@ -16,6 +16,8 @@ using peers::Kind;
 
 /// A push that is passed on may come this much later than the news of it.
 constexpr Duration kPushWait = 30ms;
+constexpr std::uint64_t kEarlyPushesMax = 64;
+constexpr Duration kEarlyPushWait = 10s;
 constexpr Duration kTailWait = 1s;
 constexpr Duration kFailedReadPause = 100ms;
 
@@ -65,10 +67,20 @@ rt::Task<Result<BytesChain>> EntryRelay::on_push(Incarnation, SharedBytes bytes)
         parts_.roster.mesh()->tell(neighbour->incarnation, Kind::entry,
                                    encode_push({.head = message->head}));
   }
-  if (parts_.follower.take_pushed(*entry))
+  // An entry behind a gap waits here while the gap is read. If it were dropped, a broker whose
+  // reads take longer than a beat would never catch up.
+  Follower& follower = parts_.follower;
+  const Position at = entry->header.position;
+  if (follower.next() < at && at.value - follower.next().value <= kEarlyPushesMax) {
+    heard_of(at);
+    const MonoTime give_up = parts_.loop.now() + kEarlyPushWait;
+    while (follower.next() < at && !stopping_ && parts_.loop.now() < give_up)
+      co_await follower.progress().wait_until(give_up);
+  }
+  if (follower.take_pushed(*entry))
     pushed_.add();
   else
-    heard_of(entry->header.position.next());
+    heard_of(at.next());
   co_return BytesChain();
 }
 

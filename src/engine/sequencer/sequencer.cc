@@ -81,7 +81,8 @@ rt::Task<bool> Sequencer::follow_tail() {
 }
 
 bool Sequencer::writes_for_all() const {
-  return choice_.applies() &&
+  // Brokers that this one reaches may be unable to reach it, and then write for themselves.
+  return choice_.applies() && timing_.rivals(parts_.loop.now()) == 0 &&
          parts_.roster.linked().size() == parts_.follower.state().brokers().size();
 }
 

@@ -222,6 +222,46 @@ TEST_F(SequencerTest, a_broker_sends_no_more_than_twice_its_share_inline_whateve
   EXPECT_EQ(b().store.uploads, 1);
 }
 
+rt::Task<Result<BytesChain>> refuse(Incarnation, SharedBytes) {
+  co_return fail(ErrorCode::unavailable, "nothing arrives");
+}
+
+TEST_F(SequencerTest, a_first_broker_that_the_others_cannot_call_still_commits) {
+  start_three();
+  using enum peers::Kind;
+  for (const peers::Kind kind : {offer, beat, entry, tail}) a().engine.mesh()->serve(kind, refuse);
+  auto others_write_for = [&](Duration time) {
+    for (Duration passed{}; passed < time; passed += 50ms) {
+      send(b(), at_, "b");
+      world_.run_for(50ms);
+    }
+  };
+  others_write_for(10s);
+  for (int i = 0; i < 5; ++i) {
+    Answer& answer = send(a(), at_, "a");
+    others_write_for(2s);
+    EXPECT_TRUE(acknowledged(answer)) << i;
+  }
+}
+
+TEST_F(SequencerTest, an_entry_that_is_pushed_early_is_folded_when_the_gap_is_filled) {
+  start_three();
+  c().log.read_takes = 1s;
+  state::EntryHeader first = b()->proposer().writer().next_header();
+  first.nonce = node("b").random().id128<Nonce>();
+  state::EntryHeader second = first;
+  second.position = first.position.next();
+  second.previous = first.nonce;
+  for (const state::EntryHeader& header : {second, first}) {
+    node("b").spawn([](peers::Mesh* mesh, Incarnation to, SharedBytes head) -> rt::Task<void> {
+      mesh->tell(to, peers::Kind::entry, encode_push({std::move(head)}));
+      co_return;
+    }(b().engine.mesh(), c().incarnation(), state::encode_entry(header, {}, {}).flatten()));
+  }
+  world_.run_for(100ms);
+  EXPECT_EQ(c()->folded(), second.position);
+}
+
 TEST_F(SequencerTest, nonsense_from_a_peer_is_refused) {
   start_three();
   using enum peers::Kind;
