@@ -155,7 +155,7 @@ class OtherMakes(BentStoreCase):
     def test_old_uploads_of_other_programs_are_left_alone(self):
         server = OldUploads()
         broker = self.broker_on(server)
-        self.weir(broker, "produce", "t", text="x" * 500_000 + "\n")
+        self.weir(broker, "produce", "t", text="x" * 800_000 + "\n")
         broker.stop()
         segment = next(key for key in server.objects if key.startswith("data/"))
         foreign = ["backup.tar", "data/00/table.parquet", "snapshot/1", f"other/{segment}", f"{segment}.copy"]
