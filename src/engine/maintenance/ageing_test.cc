@@ -52,6 +52,18 @@ TEST_F(AgeingTest, a_clock_that_is_put_nearly_right_does_not_age_records) {
   EXPECT_EQ(read(at).size(), 0u);
 }
 
+TEST_F(AgeingTest, a_clock_that_is_still_hours_behind_after_a_correction_does_not_age_records) {
+  begin("a", -8'760h);
+  const api::PartitionRef at = make_topic("t", {{"retention.ms", "1800000"}});
+  write(at, {});
+  world_.run_for(3min);
+  begin("a", -150min);
+  world_.run_for(25min);
+  EXPECT_EQ(read(at).size(), 1u);
+  world_.run_for(160min);
+  EXPECT_EQ(read(at).size(), 0u);
+}
+
 TEST_F(AgeingTest, a_quiet_cluster_keeps_its_last_records_no_longer_than_a_busy_one) {
   begin();
   begin("b");

@@ -15,10 +15,12 @@ bool has_usable_timestamp(const state::State& state, const state::SpanInfo& span
 }
 
 /// A timestamp that is near the present and far after its commit shows that the clock which dated
-/// the commit was wrong, and that it may still be slow.
+/// the commit was wrong, and that it may still be slow. The further the clock has come since, the
+/// more of its error may be left.
 bool refutes(const state::State& state, const state::SpanInfo& span, std::int64_t date) {
   constexpr std::int64_t kNearMs = 3'600'000;
-  return span.max_timestamp_ms >= 0 && span.max_timestamp_ms - kNearMs <= state.clock_ms() &&
+  const std::int64_t near = std::max(kNearMs, state.clock_ms() / 8 - date / 8);
+  return span.max_timestamp_ms >= 0 && span.max_timestamp_ms - near <= state.clock_ms() &&
          span.max_timestamp_ms - kNearMs > date;
 }
 
