@@ -60,15 +60,15 @@ class ClusterCase(BrokerCase):
         zone = ZONES[len(self.fleet.brokers) % len(ZONES)]
         return self.fleet.broker(store or self.store, [*SMALL, "--zone", zone, *options], start=False)
 
-    def start(self, brokers):
-        """Starts the brokers, the first one first, and one client for each zone."""
+    def start(self, brokers, clients=("java", "librdkafka", "kafkajs")):
+        """Starts the brokers, the first one first, and each client in a zone of its own."""
         self.brokers = brokers
         self.bootstrap = ",".join(broker.address for broker in brokers)
         brokers[0].start()
         side_by_side(lambda broker: broker.start(), brokers[1:])
         self.members(brokers)
-        clients = self.random.sample(["java", "librdkafka", "kafkajs"], len(ZONES))
-        for client, zone, reading_zone in zip(clients, ZONES, ZONES[1:] + ZONES[0], strict=True):
+        drawn = self.random.sample(clients, len(clients))
+        for client, zone, reading_zone in zip(drawn, ZONES, ZONES[1:] + ZONES[0], strict=False):
             self.loads.append(Load(client, self.bootstrap, zone, reading_zone, self.fleet.work))
             self.addCleanup(self.loads[-1].close)
         self.served("the start")

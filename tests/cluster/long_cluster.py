@@ -40,7 +40,8 @@ class Kills(ClusterCase):
 
 class Pause(ClusterCase):
     def test_a_sequencer_that_was_paused_beyond_its_session_and_the_log_grace_comes_back_as_the_last(self):
-        self.start([self.new_broker("--log-grace", "1m") for _ in range(3)])
+        # kafkajs may ask a paused broker for metadata for as long as their connection stays open.
+        self.start([self.new_broker("--log-grace", "1m") for _ in range(3)], clients=("java", "librdkafka"))
         sleeper = self.sequencer(self.brokers)
         others = [broker for broker in self.brokers if broker is not sleeper]
         position = metric(sleeper, "weir_folded_position")
