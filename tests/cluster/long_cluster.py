@@ -18,6 +18,8 @@ STEP_SECONDS = seconds("WEIR_STEP_SECONDS", 20)
 KILL_EVERY_SECONDS = 20
 # A link that has failed is tried again within a minute.
 RELINK_SECONDS_MAX = 150
+# kafkajs may ask a broker that hangs for metadata for as long as their connection stays open (docs/clients.md).
+LEAVE_A_HUNG_BROKER = ("java", "librdkafka")
 
 
 class Kills(ClusterCase):
@@ -40,8 +42,7 @@ class Kills(ClusterCase):
 
 class Pause(ClusterCase):
     def test_a_sequencer_that_was_paused_beyond_its_session_and_the_log_grace_comes_back_as_the_last(self):
-        # kafkajs may ask a paused broker for metadata for as long as their connection stays open.
-        self.start([self.new_broker("--log-grace", "1m") for _ in range(3)], clients=("java", "librdkafka"))
+        self.start([self.new_broker("--log-grace", "1m") for _ in range(3)], LEAVE_A_HUNG_BROKER)
         sleeper = self.sequencer(self.brokers)
         others = [broker for broker in self.brokers if broker is not sleeper]
         position = metric(sleeper, "weir_folded_position")
@@ -134,7 +135,7 @@ class Partitions(ClusterCase):
         self.finish("links silent, then refused")
 
     def test_clients_go_on_when_the_sequencer_alone_cannot_reach_the_store(self):
-        self.start([self.with_relayed_store() for _ in range(3)])
+        self.start([self.with_relayed_store() for _ in range(3)], LEAVE_A_HUNG_BROKER)
         cut_off = self.sequencer(self.brokers)
         self.relays[self.brokers.index(cut_off)].hold()
         self.keep_serving(STEP_SECONDS, "the sequencer lost the store")
