@@ -1,7 +1,7 @@
 // The endpoint at which a broker takes calls of other brokers. It stands last among its endpoints,
 // and is never shown to a Kafka client.
 //
-// Tested in engine/log/roster_test.cc.
+// Tested in engine/members/linked_members_test.cc.
 #pragma once
 
 #include <string>

@@ -2,7 +2,7 @@
 //
 // It catches up at the start, looks for entries of other brokers, and starts anew from a snapshot
 // when the log was truncated beyond this broker. A look may cost money, so it looks often only
-// while a client waits for what others write, and not at all while their entries are pushed.
+// while a client waits for what others write, and seldom while their entries are pushed.
 //
 // Tests: engine/cluster_faults_test.cc, engine/request_cost_test.cc, log/follower_test.cc.
 #pragma once

@@ -52,7 +52,7 @@ struct EntryWriter::Attempt {
   Position at;
   Nonce nonce;
   BytesChain bytes;
-  /// The fold needs only this part of `bytes`, which ends before the inline section.
+  /// This much of `bytes` is folded: the inline section only if it may hold records of others.
   SharedBytes head;
   std::size_t commands = 0;
   /// A win proves the barriers that were requested before the create began.
