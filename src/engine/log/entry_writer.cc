@@ -1,6 +1,7 @@
 #include "engine/log/entry_writer.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "engine/limits.h"
@@ -22,6 +23,21 @@ constexpr Duration kBreakMax = 500ms;
 constexpr int kStreakPerBreak = 8;
 /// A lone broker or a sequencer breaks rarely, for the sake of one that wants to register.
 constexpr Duration kLoneStreakMin = 5s;
+/// A lost create brings a writer one position further, for up to three requests. One that is
+/// behind, as after an outage, might never reach the end of a busy log that way, and would be
+/// expired. So it reads to the end whenever it has lost this many in a row.
+constexpr int kLossesPerReading = 3;
+/// A writer that has found entry after entry for so long goes on with large reads.
+constexpr Duration kSingleReadsMax = 500ms;
+
+/// A failed read is no obstacle: the create finds out by itself.
+rt::Task<void> read_to_end(rt::Loop& loop, Follower& follower) {
+  if (!(co_await follower.read_next()).value_or(false)) co_return;
+  const MonoTime far_behind = loop.now() + kSingleReadsMax;
+  while (loop.now() < far_behind)
+    if (!(co_await follower.read_next()).value_or(false)) co_return;
+  std::ignore = co_await follower.replay();
+}
 
 /// The winner of a position learns first that it is taken. If it always has commands, it also wins
 /// every later one, and its peers cannot even vouch. So a streak of wins ends with a break,
@@ -81,6 +97,7 @@ EntryWriter::EntryWriter(Parts parts, Source source)
 rt::Task<void> EntryWriter::run() {
   Duration backoff = kBackoffFirst;
   WinningStreak streak;
+  int losses = 0;
   // A stopping broker does not register again, so commands that wait for that are given up.
   auto over = [this] { return give_up_ && (!has_own_work() || parts_.loop.now() >= *give_up_); };
   while (!over()) {
@@ -98,7 +115,12 @@ rt::Task<void> EntryWriter::run() {
     }
     note_trying();
     attempt_since_ = parts_.loop.now();
-    co_await read_what_others_wrote();
+    if (losses == kLossesPerReading) {
+      losses = 0;
+      co_await read_to_end(parts_.loop, parts_.follower);
+    } else {
+      co_await read_what_others_wrote();
+    }
     bool won = false;
     const bool has_work = next_start().has_value();
     const Result<bool> progressed = has_work ? co_await write_once(won) : true;
@@ -113,6 +135,7 @@ rt::Task<void> EntryWriter::run() {
     using Ending = EntrySchedule::Ending;
     if (progressed && *progressed) {
       schedule_->end_entry(won ? Ending::won : Ending::lost);
+      losses = won ? 0 : losses + 1;
       backoff = kBackoffFirst;
       continue;
     }
@@ -160,14 +183,12 @@ std::optional<MonoTime> EntryWriter::next_start() {
   return give_up_ ? gap_over : std::max(gap_over, *scheduled);
 }
 
-/// A failed read is no obstacle: the create finds out by itself.
 rt::Task<void> EntryWriter::read_what_others_wrote() {
   const state::State& state = parts_.follower.state();
   const std::size_t own = state.is_registered(source_.queue.incarnation()) ? 1 : 0;
   if (!parts_.options.beat.on || state.brokers().size() <= own || schedule_->writes_for_all())
     co_return;
-  auto found = co_await parts_.follower.read_next();
-  while (found && *found) found = co_await parts_.follower.read_next();
+  co_await read_to_end(parts_.loop, parts_.follower);
 }
 
 state::EntryHeader EntryWriter::next_header() const {

@@ -219,9 +219,14 @@ rt::Task<Result<void>> Follower::replay() {
       entries->erase(entries->begin(), entries->begin() + static_cast<std::ptrdiff_t>(folded));
       at = next();
     }
-    WEIR_CO_TRY(co_await confirm(at));
-    if (at != next()) continue;
+    // They may fold more during the proof, which holds for all that was read. To read it again
+    // would mean never to get ahead of them.
+    if (vanished_ || !(co_await proof_.counts(at)).value_or(false) || next() < at) {
+      WEIR_CO_TRY(co_await confirm(at));
+      continue;
+    }
     if (entries->empty()) {
+      if (at != next()) continue;
       proof_.proved_since(started);
       co_return Result<void>{};
     }

@@ -107,6 +107,28 @@ TEST_F(FollowerTest, a_win_of_a_position_that_is_folded_already_proves_no_tail) 
   EXPECT_EQ(a->follower().proof().floor_reads(), before + 1);
 }
 
+TEST_F(FollowerTest, a_replay_keeps_what_it_read_when_its_first_entry_is_folded_meanwhile) {
+  Options options = quick_options("a");
+  options.maintenance.log_grace_trusted = 0s;
+  options.session_timeout = options.poll_alone = options.poll_quiet = 1h;
+  SteeredBroker& a = steered(options);
+  SteeredBroker& b = steered(quick_options("b"));
+  const api::PartitionRef at = topic(b);
+  for (int i = 0; i < 10; ++i) ASSERT_TRUE(writes(b, at));
+  const Position first = a->follower().next();
+  ASSERT_LT(first.value + 10, b->follower().next().value);
+  const SharedBytes entry = get(node("a"), log_.read(first)).value().value();
+  a.log.one_by_one = true;
+  a.log.floor_takes = 100ms;
+  std::optional<Result<void>> replayed;
+  begin(a, a->follower().replay(), replayed);
+  world_.run_for(50ms);
+  ASSERT_TRUE(a->follower().offer(first, entry));
+  world_.run_for(70ms);
+  EXPECT_EQ(a->folded(), b->folded());
+  ASSERT_TRUE(world_.run_while([&] { return !replayed; }, 1s));
+}
+
 class ReloadTest : public testing::ConsumerGroupsFixture {};
 
 TEST_F(ReloadTest, a_consumer_group_learns_of_topics_that_only_a_snapshot_shows) {

@@ -50,6 +50,38 @@ TEST_F(MembershipTest, an_outage_of_any_length_expires_nobody) {
     }
 }
 
+TEST_F(MembershipTest, a_broker_that_an_outage_left_behind_overtakes_a_busy_peer_in_time) {
+  for (bool paid : {false, true}) {
+    auto start = [&](const std::string& host) -> SteeredBroker& {
+      Options options = quick_options(host + (paid ? "-paid" : ""));
+      options.beat.on = paid && host == "far";
+      options.poll_busy = options.poll_quiet = 1h;
+      options.snapshot_entries = 1'000'000;
+      return steered(options);
+    };
+    SteeredBroker& busy = start("busy");
+    SteeredBroker& far = start("far");
+    const api::PartitionRef at{create_topic(busy.host, busy.engine, busy.host), PartitionIndex(0)};
+    const Incarnation first = far.incarnation();
+    auto busy_for = [&](Duration time, Duration pause) {
+      for (Duration passed{}; passed < time; passed += pause) {
+        send(busy, at, "x");
+        world_.run_for(pause);
+      }
+    };
+    far.log.reads_fail = far.log.creates_unclear = true;
+    busy_for(4s, 100ms);
+    far.log.reads_fail = far.log.creates_unclear = false;
+    far.log.one_by_one = true;
+    far.log.read_takes = far.log.create_takes = 250ms;
+    busy_for(15s, 1s);
+    EXPECT_EQ(far.incarnation(), first) << paid;
+    EXPECT_TRUE(far->ready());
+    for (SteeredBroker* broker : {&busy, &far})
+      run(node(broker->host), (*broker)->stop(soon(broker->host)));
+  }
+}
+
 TEST_F(MembershipTest, an_outage_that_begins_after_a_lost_create_is_noticed) {
   SteeredBroker& a = steered(quick_options("a"));
   const api::PartitionRef at = topic(a);

@@ -213,6 +213,29 @@ TEST_F(SequencerTest, a_broker_that_has_links_but_no_store_is_not_ready_and_is_e
   EXPECT_EQ(a()->catalog().brokers().size(), 2u);
 }
 
+TEST_F(SequencerTest, an_outage_expires_nobody_who_hands_commands_to_a_sequencer) {
+  for (const char* host : {"a", "b", "c"}) {
+    Options options = paid_options(host, host);
+    options.feature_level = FeatureLevel(2);
+    options.session_timeout = 9s;
+    brokers_.push_back(&linked(options));
+  }
+  world_.run_for(5s);
+  const LeaderEpoch before = a()->follower().state().placement_epoch();
+  for (Duration hang : {5ms, 12'000ms})
+    for (Duration length : {4s, 6s, 7s, 8s, 10s, 20s, 100s}) {
+      for (bool down : {true, false}) {
+        for (SteeredBroker* broker : brokers_) {
+          broker->log.creates_unclear = broker->log.reads_fail = down;
+          broker->log.create_takes = broker->log.read_takes = down ? std::min(hang, length) : 5ms;
+        }
+        world_.run_for(down ? length : 73s);
+      }
+      ASSERT_EQ(a()->follower().state().placement_epoch(), before) << length / 1s << " s";
+    }
+  EXPECT_GT(count(a(), "weir_offers_taken_total"), 0u);
+}
+
 TEST_F(SequencerTest, a_broker_sends_no_more_than_twice_its_share_inline_whatever_the_beat_says) {
   start_three();
   ASSERT_TRUE(writes(b(), at_, testing::noise(600'000)));

@@ -32,12 +32,19 @@ class SteeredLog final : public commitlog::ForwardingLog {
     if (shows_nothing) co_return std::nullopt;
     co_return co_await inner_.read(at);
   }
+  rt::Task<Result<Position>> read_floor() override {
+    if (floor_takes > 0ms) co_await rt::sleep_for(loop_, floor_takes);
+    co_return co_await inner_.read_floor();
+  }
   bool guards_floor() const override { return local; }
+  bool reads_one_by_one() const override { return one_by_one; }
   std::string describe() const override { return "steered log"; }
 
   Duration create_takes = 5ms;
   Duration read_takes = 5ms;
+  Duration floor_takes = 0ms;
   bool local = false;
+  bool one_by_one = false;
   bool refused_creates_land = false;
   bool creates_unclear = false;
   bool reads_fail = false;
