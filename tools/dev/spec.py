@@ -13,6 +13,7 @@ import tlc
 
 SPEC = tlc.ROOT / "spec"
 TIERS = ("fast", "long", "deep")
+KEYS = {"set", "breaks", "holds", "tier"}
 EXIT_SKIP = 77
 # Each run may take 1 GiB.
 PARALLEL_RUNS_MAX = 4
@@ -38,12 +39,13 @@ def parse_checks(text: str) -> list[Check]:
     for model, table in tomllib.loads(text).items():
         for name, row in table["checks"].items():
             constants = table["constants"] | row.get("set", {})
-            if unknown := (row.keys() - {"set", "breaks", "tier"}) | (constants.keys() - table["constants"].keys()):
+            if unknown := (row.keys() - KEYS) | (constants.keys() - table["constants"].keys()):
                 raise ValueError(f"{model}.{name} has unknown keys: {', '.join(sorted(unknown))}")
             breaks = row.get("breaks")
             lines = ["SPECIFICATION Spec"]
             lines += [f"CONSTANT {key} = {tla_value(value)}" for key, value in constants.items()]
-            lines += [f"INVARIANT {invariant}" for invariant in ([breaks] if breaks else table["invariants"])]
+            invariants = [breaks] if breaks else row.get("holds", table["invariants"])
+            lines += [f"INVARIANT {invariant}" for invariant in invariants]
             if "symmetry" in table:
                 lines.append(f"SYMMETRY {table['symmetry']}")
             checks.append(Check(name=f"{model}.{name}", model=model, config="\n".join(lines) + "\n",
