@@ -135,7 +135,7 @@ class Partitions(ClusterCase):
         self.finish("links silent, then refused")
 
     def test_clients_go_on_when_the_sequencer_alone_cannot_reach_the_store(self):
-        self.start([self.with_relayed_store() for _ in range(3)], LEAVE_A_HUNG_BROKER)
+        self.start([self.with_relayed_store() for _ in range(3)])
         cut_off = self.sequencer(self.brokers)
         self.relays[self.brokers.index(cut_off)].hold()
         self.keep_serving(STEP_SECONDS, "the sequencer lost the store")

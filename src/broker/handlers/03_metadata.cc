@@ -9,16 +9,17 @@
 //   v9   flexible encoding
 //   v10  topics by id
 //
-// Leaders are in the client's zone and never -1, and all replicas are in sync. Reserved names are
-// absent. Unknown topics are created if the request and `auto.create.topics.enable` allow it. If
-// the barrier fails or the answer finds no memory, the error is LEADER_NOT_AVAILABLE, which clients
-// retry and none takes for a deletion.
+// Leaders are in the client's zone and never -1, and all replicas are in sync. A broker that is not
+// ready names others in its place. Reserved names are absent. Unknown topics are created if the
+// request and `auto.create.topics.enable` allow it. If the barrier fails or the answer finds no
+// memory, the error is LEADER_NOT_AVAILABLE, which clients retry and none takes for a deletion.
 #include "broker/access/resolve.h"
 #include "broker/handlers/auto_create.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/partition_layout.h"
 #include "broker/handlers/repeated.h"
 #include "broker/serve.h"
+#include "broker/stand_ins.h"
 #include "broker/topic_names.h"
 #include "wire/metadata.h"
 
@@ -38,14 +39,16 @@ std::int16_t replicas_min(const Broker& broker, const RequestContext& context) {
       .replicas_for_all_zones();
 }
 
-Topic describe(const Placement& placement, const api::TopicInfo& topic, std::int16_t least) {
+Topic describe(const Placement& placement, const StandIns& stand_ins, const api::TopicInfo& topic,
+               std::int16_t least) {
   Topic out{.name = topic.name, .topic_id = topic.id};
   out.partitions.reserve(static_cast<std::size_t>(topic.partitions));
   for (std::int32_t p = 0; p < topic.partitions; ++p) {
-    const PartitionLayout layout = layout_of(placement, topic, p, least);
+    PartitionLayout layout = layout_of(placement, topic, p, least);
+    stand_ins.take_over({topic.id, PartitionIndex(p)}, layout.replicas);
     Response::MetadataResponsePartition& row = out.partitions.emplace_back();
     row.partition_index = p;
-    row.leader_id = layout.leader;
+    row.leader_id = layout.replicas.front();
     row.leader_epoch = layout.epoch;
     row.replica_nodes = layout.replicas;
     row.isr_nodes = layout.replicas;
@@ -115,11 +118,12 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const bool fits = co_await room.take(answer_bytes(topics, all, names, least));
   // No suspension from here on: the placement is a view.
   const Placement placement(broker.engine(), context.connection.listener, context.zone);
+  const StandIns stand_ins(broker.engine(), placement, context.zone);
   Response response;
   fill_cluster(broker, placement, response);
   const auto add = [&](const api::TopicInfo& topic) {
     if (placement.known() && fits)
-      response.topics.push_back(describe(placement, topic, least));
+      response.topics.push_back(describe(placement, stand_ins, topic, least));
     else
       response.topics.push_back(refused(context, {.topic_id = topic.id, .name = topic.name},
                                         KafkaError::leader_not_available));

@@ -31,6 +31,28 @@ class Metadata : public ::testing::Test {
   }
 };
 
+TEST_F(Metadata, a_broker_that_is_not_ready_names_others_for_its_own_partitions_only) {
+  rig.engine.state.add_topic("t", 20);
+  auto partitions = [&] { return client.call<Response>(named({"t"}), 9).topics.at(0).partitions; };
+  rig.engine.not_ready = "cannot commit";
+  EXPECT_EQ(partitions().at(0).leader_id, 1) << "there is no other";
+  rig.engine.state.add_broker(2, "a");
+  rig.engine.state.add_broker(3, "b");
+  const auto avoiding = partitions();
+  rig.engine.not_ready.reset();
+  const auto usual = partitions();
+  std::size_t own = 0;
+  for (std::size_t p = 0; p < usual.size(); ++p) {
+    EXPECT_NE(avoiding.at(p).leader_id, 1);
+    EXPECT_EQ(avoiding[p].replica_nodes.front(), avoiding[p].leader_id);
+    if (usual[p].leader_id == 1)
+      ++own;
+    else
+      EXPECT_EQ(avoiding[p].leader_id, usual[p].leader_id);
+  }
+  EXPECT_GT(own, 0u);
+}
+
 TEST_F(Metadata, names_brokers_topics_and_leaders_in_every_version) {
   const TopicId id = rig.engine.state.add_topic("t", 2);
   for (std::int16_t v = Request::kVersionMin; v <= Request::kVersionMax; ++v) {

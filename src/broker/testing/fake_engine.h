@@ -44,6 +44,7 @@ class FakeEngine final : public api::Engine {
   int produce_calls = 0;
   std::size_t parked = 0;
   FeatureLevel level{1};
+  std::optional<std::string> not_ready;
 
   rt::Loop& loop() override { return loop_; }
   const api::Catalog& catalog() const override { return state; }
@@ -70,7 +71,7 @@ class FakeEngine final : public api::Engine {
     return *consumer_group_api;
   }
   api::Status status() const override { return {{"parked_fetches", parked}}; }
-  std::optional<std::string> not_ready_reason() const override { return std::nullopt; }
+  std::optional<std::string> not_ready_reason() const override { return not_ready; }
   Position folded() const override { return Position(41); }
   FeatureLevel feature_level() const override { return level; }
   NodeId node_id() const override { return NodeId(1); }
