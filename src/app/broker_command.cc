@@ -212,6 +212,13 @@ constexpr OptionSpec kOptions[] = {
      .help = "Stop trying to start after this time if the store is slow or out of reach.",
      .fallback = "forever",
      .from_environment = true},
+    {.name = "drain-delay",
+     .kind = OptionKind::duration,
+     .value_name = "DURATION",
+     .help = "Time to go on serving after SIGTERM while /readyz says draining, so that a load "
+             "balancer can notice.",
+     .fallback = "0s",
+     .from_environment = true},
     {.name = "drain-timeout",
      .kind = OptionKind::duration,
      .value_name = "DURATION",

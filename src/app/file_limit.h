@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 namespace weir::app {
 
@@ -17,8 +18,10 @@ void raise_file_limit();
 struct DescriptorUsers {
   std::size_t lanes = 1;
   std::size_t remote_stores = 0;
+  bool has_links = false;
 };
-/// The soft limit less what the broker itself may need; at least half of it.
-std::size_t descriptors_for_clients(DescriptorUsers users);
+/// Returns the soft limit less what the broker itself may need, but at least half of it, unless
+/// `memory_bytes` allows fewer connections.
+std::size_t connections_max(std::uint64_t memory_bytes, DescriptorUsers users);
 
 }  // namespace weir::app

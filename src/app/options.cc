@@ -74,6 +74,9 @@ Result<void> read_times(const cli::Settings& settings, BrokerOptions& options) {
   if (!drain)
     return wrong(settings.one("drain-timeout"), "would never end; give a time, as in 30s");
   options.drain_timeout = *drain;
+  const std::optional<Duration> delay = settings.duration("drain-delay");
+  if (!delay) return wrong(settings.one("drain-delay"), "would never end; give a time, as in 10s");
+  options.drain_delay = *delay;
   options.start_timeout = settings.duration("start-timeout");
   return {};
 }

@@ -113,6 +113,8 @@ struct BrokerOptions {
   std::optional<std::uint32_t> request_budget;
   /// How long the remover of log entries waits. Empty = strict mode, which trusts no clock.
   std::optional<Duration> log_grace;
+  /// After SIGTERM the broker goes on serving for so long, while its probe says `draining`.
+  Duration drain_delay{};
   Duration drain_timeout{};
   /// How long a start waits for a store that is away. Empty = for ever.
   std::optional<Duration> start_timeout;

@@ -263,6 +263,7 @@ TEST_F(OptionsTest, errors_say_what_where_and_what_to_do) {
       {{"--zone", "a\x1b[2J"}, {"control characters"}},
       {{"--segment-bytes", "1KiB"}, {"64KiB to 1GiB"}},
       {{"--log-grace", "soon"}, {"--log-grace", "not a duration"}},
+      {{"--drain-delay", "forever"}, {"--drain-delay", "never end"}},
       {{"--drain-timeout", "forever"}, {"never end"}},
       {{"--node-id", "0"}, {"less than 1"}},
       {{"topic"}, {"one word too many"}},

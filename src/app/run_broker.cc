@@ -50,8 +50,6 @@ constexpr Duration kStoreGrace = 500ms;
 /// What a full disk has not taken by then it will not take later.
 constexpr Duration kFullDiskDrainMax = 2s;
 constexpr Duration kReadinessCheck = 5s;
-/// A connection takes about half of this outside of all pools.
-constexpr std::uint64_t kMemoryBytesPerConnection = 16u << 10;
 /// Threads for file calls, and for compression and decompression.
 constexpr std::size_t kWorkerThreads = 4;
 constexpr std::size_t kResolverThreads = 2;
@@ -199,10 +197,6 @@ Result<void> BrokerProcess::open_storage() {
   if (!storage) return std::unexpected(storage.error());
   storage_ = std::move(*storage);
   reserve_.emplace(DiskReserve::Parts{loop_, workers_, metrics_, logger_}, storage_->disks());
-  server_options_.capacity =
-      std::min(memory_of(options_) / kMemoryBytesPerConnection,
-               descriptors_for_clients(
-                   {.lanes = lanes_.all().size(), .remote_stores = storage_->remote_stores()}));
   return {};
 }
 
@@ -248,6 +242,10 @@ rt::Task<Result<void>> BrokerProcess::start() {
       co_await retry_.run(kStartMax, [this](MonoTime by) { return security_->create_admin(by); }));
   security_->start([this] { return engine_->proposer().incarnation(); });
   broker_ = std::make_unique<broker::Broker>(security_->parts(), broker::handlers::handler_table());
+  server_options_.capacity =
+      connections_max(memory_of(options_), {.lanes = lanes_.all().size(),
+                                            .remote_stores = storage_->remote_stores(),
+                                            .has_links = peer_port_.mesh() != nullptr});
   server_ =
       std::make_unique<broker::Server>(*broker_, server_options_, lanes_.all(), std::move(bound_));
   co_await rt::resume_on(lanes_.first());
@@ -287,8 +285,8 @@ rt::Task<void> BrokerProcess::watch_halt() {
   end_wanted_.notify_all();
 }
 
-/// Until a signal or a halt. A store that hangs causes no error that anybody would log, so changes
-/// of readiness are logged here.
+/// Until a halt, or --drain-delay after a signal. A store that hangs causes no error that anybody
+/// would log, so changes of readiness are logged here.
 rt::Task<void> BrokerProcess::serve() {
   bool was_ready = true;
   while (signal_ == 0) {
@@ -299,6 +297,8 @@ rt::Task<void> BrokerProcess::serve() {
     was_ready = !not_ready;
     co_await end_wanted_.wait_until(loop_.now() + kReadinessCheck);
   }
+  if (engine_->halt_reason().empty())
+    co_await end_wanted_.wait_until(loop_.now() + options_.drain_delay);
 }
 
 rt::Task<void> BrokerProcess::drain_connections(MonoTime deadline, rt::Event& drained) {

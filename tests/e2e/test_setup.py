@@ -1,4 +1,5 @@
 """A broker and the limits, ports and options that it is started with."""
+import re
 import socket
 
 from harness.case import BrokerCase
@@ -23,8 +24,8 @@ class Connections(BrokerCase):
                 connection.close()
         return kept
 
-    def start(self, files):
-        return Process(self, f"file://{self.fleet.work}/store", "--lanes", "2",
+    def start(self, files, *options):
+        return Process(self, f"file://{self.fleet.work}/store", "--lanes", "2", *options,
                        under=["prlimit", f"--nofile={files}"]).until_readyz()
 
     def test_the_soft_limit_of_open_files_is_raised(self):
@@ -39,12 +40,32 @@ class Connections(BrokerCase):
         connections[0].close()
         until(lambda: self.served(broker, 1), SECONDS_MAX, "the place that was left")
 
+    def test_descriptors_are_kept_for_the_links_to_a_hundred_brokers(self):
+        def connections_max(*options):
+            broker = self.start("2048:2048", *options)
+            self.assertEqual(broker.end(), 0)
+            return int(re.search(r"connections_max=(\d+)", broker.log()).group(1))
+        self.assertGreaterEqual(connections_max("--peer", "off") - connections_max(), 2 * 100)
+
     def test_a_limit_set_at_run_time_counts_at_once_and_after_a_restart(self):
         broker = self.start("1024")
         broker.weir("config", "alter", "brokers", "--config", "max.connections.per.ip=3")
         until(lambda: not self.served(broker, 1), 10, "a refusal")
         self.assertEqual(broker.end(), 0)
         self.assertEqual(len(self.served(self.start("1024"), 5)), 3)
+
+
+class DrainDelay(BrokerCase):
+    def test_new_clients_are_served_while_the_probe_says_draining_until_a_second_signal(self):
+        broker = Process(self, "memory://", "--drain-delay", "1h").until_readyz()
+        broker.child.terminate()
+        broker.until_readyz("503 draining")
+        broker.weir("topic", "create", "late")
+        self.assertIn("late", broker.weir("topic", "list"))
+        self.assertEqual(broker.end(), 143)
+
+    def test_the_broker_stops_cleanly_after_the_delay(self):
+        self.assertEqual(Process(self, "memory://", "--drain-delay", "200ms").until_readyz().end(), 0)
 
 
 class Options(BrokerCase):
