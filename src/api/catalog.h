@@ -87,6 +87,8 @@ struct ProducerInfo {
   /// This is the greatest timestamp in the span with the producer's last record, or -1 if that span
   /// is gone.
   std::int64_t last_timestamp_ms = -1;
+  /// The producer's open transaction begins at this offset here; -1 if there is none.
+  Offset transaction_first{-1};
 };
 
 /// The kinds of things that have configs. The numbers are Kafka's, and they are stored.

@@ -40,6 +40,11 @@ struct ProduceItem {
   /// Exactly one validated batch; shared with the network buffer.
   SharedBytes batch;
   record::BatchInfo info;
+  /// A transactional batch has the value that TransactionApi::join gave, and any other has 0.
+  std::uint64_t transaction = 0;
+  /// If given, this flag outlives the call, and is set when the client's connection has closed. A
+  /// transactional batch is dropped then, as far as that is still possible.
+  const bool* client_gone = nullptr;
 };
 
 struct ProduceOutcome : Outcome {
@@ -135,6 +140,7 @@ class GroupApi;
 class GroupDirectoryApi;
 class OffsetApi;
 class SecurityApi;
+class TransactionApi;
 
 class Engine {
  public:
@@ -200,6 +206,8 @@ class Engine {
   virtual OffsetApi& offsets() = 0;
   virtual GroupDirectoryApi& group_directory() = 0;
   virtual SecurityApi& security() = 0;
+  /// Returns null if this kind of engine has no transactions.
+  virtual TransactionApi* transactions() { return nullptr; }
 };
 
 }  // namespace weir::api

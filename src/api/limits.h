@@ -16,4 +16,10 @@ inline constexpr std::int32_t kPartitionsPerTopicMax = 100'000;
 /// Topics that a member of the consumer protocol names, or that its expression matches.
 inline constexpr std::size_t kTopicsPerConsumerMax = 10'000;
 
+inline constexpr std::size_t kTransactionalIdBytesMax = 32'767;
+inline constexpr std::size_t kPartitionsPerTransactionMax = 65'536;
+inline constexpr std::size_t kOpenTransactionsMax = 100'000;
+/// Bounds the partitions of all open transactions together.
+inline constexpr std::size_t kOpenPartitionsMax = 2'000'000;
+
 }  // namespace weir::api

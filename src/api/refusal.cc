@@ -38,6 +38,10 @@ std::string_view to_string(Refusal refusal) {
     case Refusal::unreleased_instance: return "unreleased_instance";
     case Refusal::unsupported_assignor: return "unsupported_assignor";
     case Refusal::group_exists: return "group_exists";
+    case Refusal::unknown_transactional_id: return "unknown_transactional_id";
+    case Refusal::not_in_transaction: return "not_in_transaction";
+    case Refusal::invalid_transaction_state: return "invalid_transaction_state";
+    case Refusal::transaction_too_large: return "transaction_too_large";
   }
   return "unknown";
 }

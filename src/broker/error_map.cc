@@ -124,6 +124,10 @@ KafkaError to_kafka(ApiClass api, api::Refusal refusal) {
     case R::rebalance_in_progress: return K::rebalance_in_progress;
     case R::inconsistent_protocol:
     case R::group_exists: return K::inconsistent_group_protocol;
+    case R::unknown_transactional_id: return K::invalid_producer_id_mapping;
+    case R::not_in_transaction:
+    case R::invalid_transaction_state:
+    case R::transaction_too_large: return K::invalid_txn_state;
     case R::group_full: return K::group_max_size_reached;
     case R::group_not_empty: return K::non_empty_group;
     case R::group_reads_topic: return K::group_subscribed_to_topic;

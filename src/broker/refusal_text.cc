@@ -36,6 +36,14 @@ std::string group_refusal_text(api::Refusal refusal) {
       return "Another member holds this group.instance.id; stop it, or choose another id.";
     case R::unsupported_assignor:
       return "The broker has no such assignor; choose one that group.consumer.assignors names.";
+    case R::unknown_transactional_id:
+      return "The transactional id is unknown or has another producer id; initialise it again.";
+    case R::not_in_transaction: return "The producer has no open transaction that this belongs to.";
+    case R::invalid_transaction_state:
+      return "The request contradicts how the transaction stands or has ended.";
+    case R::transaction_too_large:
+      return "The transaction has too many partitions, or too many transactions are open; end some "
+             "first.";
     case R::group_exists:
       return "A group of another type has this id; choose another id, or delete that group.";
     default: break;

@@ -73,6 +73,7 @@ class ClusterEngine final : public api::Engine {
       std::vector<api::TimestampQuery> queries, MonoTime deadline) override {
     return data_.find_timestamps(std::move(queries), deadline);
   }
+  api::TransactionApi* transactions() override { return &data_.transactions(); }
   Maintenance& maintenance() { return data_.maintenance(); }
 
   // --- the cluster half ---

@@ -29,6 +29,9 @@ struct MaintenanceOptions {
   /// set for the whole cluster; how often that is checked.
   Duration producer_expiration = 24h;
   Duration producer_expiration_check = 10min;
+  /// Transactional ids that have not changed for so long are forgotten; how often that is checked.
+  Duration transactional_id_expiration = 168h;
+  Duration transactional_id_expiration_check = 1h;
 
   Duration merge_interval = 20s;
   /// Spans younger than this are left alone, unless the log is to be truncated past them.

@@ -37,6 +37,12 @@ class LogClock;
 class DigestVotes;
 class ResumePoints;
 class SecurityUnit;
+struct TransactionalId;
+struct OpenPartitionRow;
+struct PendingOffset;
+struct AbortedRow;
+template <class Values>
+class Row;
 
 /// A running snapshot. It is shown each unit before every change, and may not change the state.
 class SnapshotSink {
@@ -51,6 +57,10 @@ class SnapshotSink {
   virtual void before_change(Group& unit) = 0;
   virtual void before_change(GroupMember& unit) = 0;
   virtual void before_change(GroupOffset& unit) = 0;
+  virtual void before_change(Row<TransactionalId>& unit) = 0;
+  virtual void before_change(Row<OpenPartitionRow>& unit) = 0;
+  virtual void before_change(Row<PendingOffset>& unit) = 0;
+  virtual void before_change(Row<AbortedRow>& unit) = 0;
   // These units are few and small, so a snapshot writes them when it begins.
   void before_change(Broker&) {}
   void before_change(BrokerConfigs&) {}

@@ -53,6 +53,13 @@ inline constexpr std::int32_t kProducerIdBlockMax = 1'000'000;
 /// Sequences and offsets are remembered for at least this many batches per producer and partition.
 inline constexpr std::int32_t kBatchesRemembered = 5;
 
+// --- transactions (more in api/limits.h) ---
+/// Beyond these limits a new id displaces those that have been unchanged for longest.
+inline constexpr std::size_t kTransactionalIdsMax = 1'000'000;
+inline constexpr std::uint64_t kTransactionalIdBytesTotalMax = std::uint64_t{256} << 20;
+/// A new producer id follows this epoch, so that the epoch of a marker always fits.
+inline constexpr std::int16_t kTransactionEpochMax = 32'766;
+
 // --- groups ---
 inline constexpr std::size_t kGroupsMax = 1'000'000;
 /// Bounds the ids of groups, members, instances and clients, and the names of hosts and protocols.
@@ -92,6 +99,10 @@ inline constexpr std::size_t kDigestVotesMax = 4'096;
 inline constexpr std::size_t kSnapshotSectionsMax = 64;
 
 static_assert(api::kPartitionsPerTopicMax <= static_cast<std::int64_t>(kPartitionsMax));
+static_assert(api::kPartitionsPerTransactionMax <= kSpansPerCommandMax, "one command ends it");
+static_assert(api::kOpenTransactionsMax < kProducerIdsMax &&
+                  api::kOpenPartitionsMax < kProducerPairsMax,
+              "producers with an open transaction are never displaced");
 static_assert(kSegmentBytesMax <= 0xffffffff, "places inside a segment are 32-bit");
 static_assert(kSpansPerCommandMax >= 3'000, "a flush of 3,000 spans is one command");
 

@@ -1,5 +1,6 @@
 #include "state/spans.h"
 
+#include <algorithm>
 #include <limits>
 
 #include "base/narrow.h"
@@ -159,6 +160,25 @@ bool decode_spans(Bytes columns, std::vector<NewSpan>& spans) {
     if (!is_valid(span)) return false;
   }
   return true;
+}
+
+SharedBytes encode_transactions(std::span<const NewSpan> spans) {
+  const auto has_one = [](const NewSpan& span) {
+    return span.run && span.run->transaction != kNoTransaction;
+  };
+  if (std::ranges::none_of(spans, has_one)) return {};
+  Out out;
+  for (const NewSpan& span : spans)
+    if (span.run) append_varint(out, span.run->transaction);
+  return SharedBytes::copy_of(out);
+}
+
+bool decode_transactions(Bytes numbers, std::vector<NewSpan>& spans) {
+  if (numbers.empty()) return true;
+  VarintReader in(numbers);
+  for (NewSpan& span : spans)
+    if (span.run) span.run->transaction = in.next();
+  return in.ok() && in.remaining() == 0;
 }
 
 }  // namespace weir::state

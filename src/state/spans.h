@@ -20,6 +20,12 @@
 
 namespace weir::state {
 
+/// A write names its transaction by a number. In the second protocol the epoch says which one is
+/// meant, so any is right. In the first, the number tells where the transaction began.
+inline constexpr std::uint64_t kNoTransaction = 0;
+inline constexpr std::uint64_t kAnyTransaction = 1;
+inline std::uint64_t transaction_begun_at(Position began) { return began.value + 2; }
+
 /// Consecutive batches of one idempotent producer in one partition. The number of sequences is the
 /// number of records; sequences go on from 2^31 - 1 to 0.
 struct ProducerRun {
@@ -29,6 +35,8 @@ struct ProducerRun {
   /// Set, from level 2, if the broker has waited in vain for an earlier batch
   /// (producers/admission.h).
   bool resumes = false;
+  /// This number travels beside the columns, from level 2.
+  std::uint64_t transaction = kNoTransaction;
 
   friend bool operator==(const ProducerRun&, const ProducerRun&) = default;
 };
@@ -50,5 +58,10 @@ SharedBytes encode_spans(std::span<const NewSpan> spans);
 /// Decodes the columns. Returns false, leaving `spans` unspecified, if `encode_spans` cannot have
 /// written them.
 bool decode_spans(Bytes columns, std::vector<NewSpan>& spans);
+
+/// Encodes the transaction of each run, or nothing if no run has one.
+SharedBytes encode_transactions(std::span<const NewSpan> spans);
+/// Fills in the transactions of decoded spans. Returns false unless there is one for each run.
+bool decode_transactions(Bytes numbers, std::vector<NewSpan>& spans);
 
 }  // namespace weir::state

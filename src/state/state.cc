@@ -86,12 +86,14 @@ const api::TopicInfo* State::topic(TopicId id) const {
 }
 
 std::optional<api::PartitionInfo> State::partition(api::PartitionRef at) const {
-  const Partition* partition = find_partition(*tables_, at);
-  if (partition == nullptr) return std::nullopt;
+  const Slot slot = tables_->topics.partition_slot(at);
+  if (slot == kNoSlot) return std::nullopt;
+  const Partition* partition = &tables_->partitions[slot];
   api::PartitionInfo info;
   info.start = partition->start();
   info.end = partition->end();
-  info.last_stable = partition->end();
+  info.last_stable =
+      std::max(info.start, tables_->open_partitions.first_in(slot).value_or(info.end));
   info.bytes = partition->bytes();
   info.max_timestamp_ms = partition->max_timestamp_ms();
   info.compacted_to = partition->compacted_to();
@@ -293,6 +295,8 @@ std::vector<api::ProducerInfo> State::producers(api::PartitionRef at) const {
     info.last_sequence = runs.last_sequence();
     info.end = end_of(runs);
     info.last_timestamp_ms = timestamp_before(*partition, info.end);
+    info.transaction_first =
+        tables_->open_partitions.first_of(info.id, sequences.partition_slot).value_or(Offset(-1));
   });
   std::ranges::sort(out, {}, &api::ProducerInfo::id);
   return out;
@@ -302,7 +306,7 @@ void State::visit_idle_producers(
     const std::function<bool(ProducerId, Position last)>& visit) const {
   const ProducerTable& producers = tables_->producers;
   for (const Producer* at = producers.longest_idle(); at != nullptr; at = producers.next_idle(*at))
-    if (!visit(at->id(), at->last_position())) return;
+    if (!tables_->transactions.is_open(at->id()) && !visit(at->id(), at->last_position())) return;
 }
 
 std::int64_t State::clock_ms() const { return tables_->clock->now_ms; }
@@ -339,6 +343,11 @@ StateCounts State::counts() const {
   counts.group_members = tables_->groups.member_count();
   counts.group_offsets = tables_->offsets.count();
   counts.segments_awaiting_deletion = tables_->objects.awaiting_deletion().size();
+  counts.transactional_ids = tables_->transactions.count();
+  counts.open_transactions = tables_->transactions.open_count();
+  counts.open_partitions = tables_->open_partitions.count();
+  counts.pending_offsets = tables_->pending_offsets.count();
+  counts.aborted_ranges = tables_->aborted.count();
   return counts;
 }
 

@@ -24,6 +24,7 @@
 #include "api/catalog.h"
 #include "api/refusal.h"
 #include "api/security.h"
+#include "api/transaction_values.h"
 #include "base/hash.h"
 #include "base/ids.h"
 #include "state/entry.h"
@@ -142,6 +143,15 @@ struct ChangedGroups {
   std::vector<std::pair<std::string, std::string>> signs;
 };
 
+/// A transaction that was aborted, and whose records a partition may still hold.
+struct AbortedRange {
+  ProducerId producer;
+  Offset first;
+  Offset marker;
+
+  friend bool operator==(const AbortedRange&, const AbortedRange&) = default;
+};
+
 struct StateCounts {
   std::size_t topics = 0;
   std::size_t partitions = 0;
@@ -155,12 +165,18 @@ struct StateCounts {
   std::size_t group_members = 0;
   std::size_t group_offsets = 0;
   std::size_t segments_awaiting_deletion = 0;
+  std::size_t transactional_ids = 0;
+  std::size_t open_transactions = 0;
+  std::size_t open_partitions = 0;
+  std::size_t pending_offsets = 0;
+  std::size_t aborted_ranges = 0;
 };
 
 struct Tables;
 class GroupTable;
 class GroupOffset;
 class OffsetTable;
+class TransactionTable;
 
 class State final : public api::Catalog {
  public:
@@ -239,6 +255,23 @@ class State final : public api::Catalog {
   const OffsetTable& offsets() const;
   /// Returns what the group in this slot of `groups()` has committed for a partition, or null.
   const GroupOffset* committed_offset(Slot group, const api::PartitionRef& at) const;
+  /// Whether an open transaction holds an offset of that group for the partition.
+  bool has_pending_offset(Slot group, const api::PartitionRef& at) const;
+
+  /// Gives read access to the transactional ids.
+  const TransactionTable& transactions() const;
+  /// These list, sorted, what the open transaction of a producer has written to.
+  std::vector<api::OpenPartition> open_partitions(ProducerId producer) const;
+  std::vector<std::string> pending_groups(ProducerId producer) const;
+  /// Whether the partition has any AbortedRange.
+  bool has_aborted(api::PartitionRef at) const;
+  /// Finds the aborted transaction of a producer whose range, marker included, holds `offset`.
+  std::optional<AbortedRange> aborted_at(api::PartitionRef at, ProducerId producer,
+                                         Offset offset) const;
+  /// Visits the aborted transactions whose markers lie at or after `from`, in the order of their
+  /// markers, until `visit` returns false.
+  void visit_aborted(api::PartitionRef at, Offset from,
+                     const std::function<bool(const AbortedRange&)>& visit) const;
 
   /// The number of bytes that spans name in inline sections.
   std::uint64_t inline_bytes_live() const;
@@ -278,7 +311,8 @@ class State final : public api::Catalog {
   void visit_producers(
       api::PartitionRef at,
       const std::function<void(ProducerId, ProducerEpoch, Offset end)>& visit) const;
-  /// Visits all producers, the longest idle first, until `visit` returns false.
+  /// Visits the producers without an open transaction, the longest idle first, until `visit`
+  /// returns false.
   void visit_idle_producers(const std::function<bool(ProducerId, Position last)>& visit) const;
 
   /// The time of the cluster (log_clock.h); 0 before a broker told it.

@@ -21,6 +21,10 @@
 #include "state/resources/resource_table.h"
 #include "state/security/security_table.h"
 #include "state/topics/topic_table.h"
+#include "state/transactions/aborted_ranges.h"
+#include "state/transactions/open_partitions.h"
+#include "state/transactions/pending_offsets.h"
+#include "state/transactions/transaction_table.h"
 
 namespace weir::state {
 
@@ -57,6 +61,10 @@ struct Tables {
   SecurityTable security;
   GroupTable groups;
   OffsetTable offsets{groups};
+  TransactionTable transactions;
+  OpenPartitions open_partitions;
+  PendingOffsets pending_offsets;
+  AbortedRanges aborted;
   LogClock clock;
   DigestVotes digest_votes;
   DigestRing digests;

@@ -43,6 +43,10 @@ BucketData::BucketData(ClusterCore& core, Parts parts)
       held_batches_(parts.loop, core.follower(), batcher_, parts.metrics),
       fetcher_(parts.loop, core.follower(), reader_, parts.metrics),
       maintenance_(core.upkeep(), parts.configs, core.options().beat.on ? &cache_ : nullptr),
+      transactions_({parts.loop, core.follower(), core.proposer(), parts.logger, parts.metrics},
+                    core.groups().offsets()),
+      timeouts_({parts.loop, core.follower(), core.proposer(), parts.logger, parts.metrics},
+                core.options()),
       batcher_scope_(parts.loop),
       scope_(parts.loop) {
   batcher_.set_refused(&held_batches_);
@@ -51,6 +55,7 @@ BucketData::BucketData(ClusterCore& core, Parts parts)
 void BucketData::start() {
   batcher_scope_.spawn(batcher_.run());
   scope_.spawn(held_batches_.run());
+  scope_.spawn(timeouts_.run());
   if (core_.options().maintenance.enabled) scope_.spawn(maintenance_.runner().run());
 }
 
@@ -59,6 +64,7 @@ rt::Task<void> BucketData::drain(MonoTime deadline) {
   fetcher_.wake_all();
   batcher_.stop(deadline);
   held_batches_.stop();
+  timeouts_.stop();
   maintenance_.runner().stop();
   co_await batcher_scope_.join();
 }
@@ -79,6 +85,7 @@ void BucketData::after_reload() { wake_waiting_for({.all = true}); }
 
 void BucketData::wake_waiting_for(const state::ChangedPartitions& changed) {
   batcher_.state_changed();
+  timeouts_.state_changed();
   if (changed.all) {
     fetcher_.wake_all();
     held_batches_.on_all_changed();
@@ -116,6 +123,7 @@ rt::Task<std::vector<api::ProduceOutcome>> BucketData::produce(std::vector<api::
     if (drain_deadline_ && parts_.loop.now() >= *drain_deadline_) break;
     co_await call->done.wait_until(std::min(deadline, parts_.loop.now() + kProduceWaitSlice));
   }
+  call->returned = true;
   if (call->open == 0) co_return std::move(call->outcomes);
   // What has no answer yet is answered as timed out; it may still land.
   std::vector<api::ProduceOutcome> outcomes = call->outcomes;

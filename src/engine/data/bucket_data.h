@@ -1,6 +1,6 @@
 // BucketData: the half of the engine that keeps records in an object store.
 //
-// It wires produce, fetch and maintenance onto a ClusterCore, which outlives it.
+// It wires produce, fetch, transactions and maintenance onto a ClusterCore, which outlives it.
 //
 // Tests: engine/cluster_engine_test.cc, and those of its parts.
 #pragma once
@@ -19,6 +19,8 @@
 #include "engine/fetch/reader.h"
 #include "engine/produce/batcher.h"
 #include "engine/produce/held_batches.h"
+#include "engine/transactions/transaction_timeouts.h"
+#include "engine/transactions/transactions.h"
 
 namespace weir::engine {
 
@@ -64,6 +66,7 @@ class BucketData final : public DataHalf {
   std::string space_trouble() const override;
   std::string write_trouble() const override { return batcher_.trouble(); }
 
+  api::TransactionApi& transactions() { return transactions_; }
   Maintenance& maintenance() { return maintenance_; }
   const Maintenance& maintenance() const { return maintenance_; }
 
@@ -78,6 +81,8 @@ class BucketData final : public DataHalf {
   HeldBatches held_batches_;
   Fetcher fetcher_;
   Maintenance maintenance_;
+  Transactions transactions_;
+  TransactionTimeouts timeouts_;
   std::uint64_t room_bytes_ = UINT64_MAX;
   std::optional<MonoTime> drain_deadline_;
   rt::Scope batcher_scope_;

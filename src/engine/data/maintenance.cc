@@ -7,6 +7,7 @@
 #include "engine/maintenance/merge_job.h"
 #include "engine/maintenance/producer_expiry_job.h"
 #include "engine/maintenance/retention_job.h"
+#include "engine/transactions/id_expiry_job.h"
 
 namespace weir::engine {
 
@@ -16,6 +17,7 @@ Maintenance::Maintenance(Upkeep& upkeep, const api::TopicConfigs& configs, Cache
       orphans_(runner_.add(std::make_unique<OrphansJob>(context_))) {
   runner_.add(std::make_unique<RetentionJob>(context_, upkeep.clock()));
   runner_.add(std::make_unique<ProducerExpiryJob>(context_, upkeep.clock()));
+  runner_.add(std::make_unique<IdExpiryJob>(context_, upkeep.clock()));
   auto compaction = std::make_unique<CompactionJob>(context_);
   runner_.add(std::make_unique<MergeJob>(context_, &compaction->held()));
   runner_.add(std::move(compaction));

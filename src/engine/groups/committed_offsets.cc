@@ -62,14 +62,15 @@ MonoTime CommittedOffsets::commit_deadline(const api::MemberId& from, MonoTime d
                   parts_.loop.now() + (stalled < patience ? patience : kCommitWaitInOutage));
 }
 
-rt::Task<std::vector<api::Outcome>> CommittedOffsets::commit_offsets(
-    api::MemberId from, std::vector<api::OffsetToCommit> offsets, MonoTime deadline) {
+rt::Task<std::vector<api::Outcome>> CommittedOffsets::commit_in(
+    InTransaction transaction, api::MemberId from, std::vector<api::OffsetToCommit> offsets,
+    MonoTime deadline) {
   std::vector<api::PartitionRef> items;
   items.reserve(offsets.size());
   for (const api::OffsetToCommit& offset : offsets) items.push_back(offset.at);
   const std::vector<std::size_t> order = by_topic(items);
   // A client that is not a member may commit only to an empty group.
-  if (from.generation < 0) {
+  if (from.generation < 0 && transaction.number == state::kNoTransaction) {
     const rt::Turnstile::Ticket ticket(outsiders_);
     co_await parts_.liveness.expire_silent({from.group});
     co_await ticket.wait_for_turn();
@@ -82,6 +83,9 @@ rt::Task<std::vector<api::Outcome>> CommittedOffsets::commit_offsets(
   command.instance_id = std::move(from.instance);
   command.generation = from.generation;
   command.commit_ms = parts_.loop.wall_now().value;
+  command.transaction = narrow<std::int64_t>(transaction.number);
+  command.producer_id = transaction.pair.id.value;
+  command.producer_epoch = transaction.pair.epoch.value;
   for (std::size_t i : order) {
     api::OffsetToCommit& offset = offsets[i];
     if (command.topics.empty() || command.topics.back().topic_id != offset.at.topic)
@@ -110,13 +114,15 @@ api::FetchedOffsets CommittedOffsets::read_offsets(const api::OffsetsQuery& quer
       out.offsets.push_back(committed(offset.at(), offset));
     });
     std::ranges::sort(out.offsets, {}, &api::CommittedOffset::at);
-    return out;
+  } else {
+    for (const api::PartitionRef& at : *query.partitions) {
+      const state::GroupOffset* offset = state().committed_offset(slot, at);
+      out.offsets.push_back(offset == nullptr ? api::CommittedOffset{.at = at}
+                                              : committed(at, *offset));
+    }
   }
-  for (const api::PartitionRef& at : *query.partitions) {
-    const state::GroupOffset* offset = state().committed_offset(slot, at);
-    out.offsets.push_back(offset == nullptr ? api::CommittedOffset{.at = at}
-                                            : committed(at, *offset));
-  }
+  for (api::CommittedOffset& offset : out.offsets)
+    offset.unstable = state().has_pending_offset(slot, offset.at);
   return out;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/offsets.h"
+#include "api/transaction_values.h"
 #include "engine/groups/group_parts.h"
 #include "engine/options.h"
 #include "rt/turnstile.h"
@@ -20,7 +21,17 @@ class CommittedOffsets final : public api::OffsetApi {
 
   rt::Task<std::vector<api::Outcome>> commit_offsets(api::MemberId from,
                                                      std::vector<api::OffsetToCommit> offsets,
-                                                     MonoTime deadline) override;
+                                                     MonoTime deadline) override {
+    return commit_in({}, std::move(from), std::move(offsets), deadline);
+  }
+  /// A transaction, named by its producer and its number (state/spans.h).
+  struct InTransaction {
+    api::ProducerPair pair;
+    std::uint64_t number;
+  };
+  rt::Task<std::vector<api::Outcome>> commit_in(InTransaction transaction, api::MemberId from,
+                                                std::vector<api::OffsetToCommit> offsets,
+                                                MonoTime deadline);
   api::FetchedOffsets read_offsets(const api::OffsetsQuery& query) const override;
   std::size_t offsets_bytes(const api::OffsetsQuery& query) const override;
   rt::Task<std::vector<api::Outcome>> delete_offsets(std::string group,

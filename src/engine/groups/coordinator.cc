@@ -14,7 +14,7 @@ constexpr Duration kStepMax = 1s;
 
 Coordinator::Coordinator(Parts parts, const Options& options)
     // The log counts as unread after a little more than twice the longest pause of a lone poller.
-    : clock_(parts.loop, parts.follower, parts.proposer, options.session_timeout * 2 / 3 + 1s),
+    : clock_(parts.loop, parts.follower, parts.proposer, options),
       liveness_({.loop = parts.loop,
                  .follower = parts.follower,
                  .proposer = parts.proposer,

@@ -37,7 +37,7 @@ class Coordinator {
 
   api::GroupApi& classic() { return classic_; }
   api::ConsumerGroupApi& consumer() { return consumer_; }
-  api::OffsetApi& offsets() { return offsets_; }
+  CommittedOffsets& offsets() { return offsets_; }
   api::GroupDirectoryApi& directory() { return directory_; }
 
   /// Returns how many joins and syncs wait for their group.

@@ -22,13 +22,12 @@ namespace weir::engine {
 
 class GroupClock {
  public:
-  /// While the store answers, the log is read at least once in `unread_max`.
   GroupClock(rt::Loop& loop, const Follower& follower, const Proposer& proposer,
-             Duration unread_max)
+             const Options& options)
       : loop_(loop),
         follower_(follower),
         proposer_(proposer),
-        unread_max_(unread_max),
+        unread_max_(options.session_timeout * 2 / 3 + 1s),
         last_(loop.now()) {}
 
   MonoTime now() const { return last_ - stood_; }
@@ -50,6 +49,7 @@ class GroupClock {
   rt::Loop& loop_;
   const Follower& follower_;
   const Proposer& proposer_;
+  /// While the store answers, the log is read at least this often.
   Duration unread_max_;
   MonoTime last_;
   Duration stood_{};

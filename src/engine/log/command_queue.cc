@@ -15,12 +15,21 @@ static_assert(commitlog::kEntryBytesMax <= state::kEntryCommandBytesMax,
               "the fold must decompress whatever the queue offers");
 static_assert(kEntryCommandsMax < state::kEntryCommandsMax);
 
-/// The fields of AppendSpans other than its columns take less than this.
-constexpr std::size_t kAppendFieldsBytes = 128;
+/// The fields of fixed size in a command with inline spans take less than this.
+constexpr std::size_t kFixedFieldsBytes = 128;
+
+std::size_t varying_bytes(const state::command::AppendSpans& command) {
+  return command.columns.size() + command.transactions.size();
+}
+std::size_t varying_bytes(const state::command::EndTransaction& command) {
+  return command.columns.size() + command.transactional_id.size();
+}
 
 std::size_t bytes_of(const Proposal& proposal) {
   if (!proposal.inline_spans) return proposal.body.size();
-  return kAppendFieldsBytes + proposal.inline_spans->columns.size() + proposal.inline_data.size();
+  const auto varying = [](const auto& command) { return varying_bytes(command); };
+  return kFixedFieldsBytes + std::visit(varying, *proposal.inline_spans) +
+         proposal.inline_data.size();
 }
 
 bool is_abandoned(const PendingCommand& command) {
@@ -71,8 +80,11 @@ Offer CommandQueue::collect(std::size_t skipped, std::size_t commands_max) {
     if (++count > skipped) {
       SharedBytes body = proposal.body;
       if (proposal.inline_spans) {
-        proposal.inline_spans->inline_offset = narrow<std::int64_t>(offer.inline_data.size());
-        body = encode_body(*proposal.inline_spans);
+        const auto encode_here = [&](auto& spans) {
+          spans.inline_offset = narrow<std::int64_t>(offer.inline_data.size());
+          return encode_body(spans);
+        };
+        body = std::visit(encode_here, *proposal.inline_spans);
         offer.inline_data.append(proposal.inline_data);
       }
       offer.group.commands.push_back({proposal.type, std::move(body)});

@@ -4,10 +4,12 @@
 #pragma once
 
 #include <optional>
+#include <variant>
 
 #include "base/result.h"
 #include "state/command.h"
 #include "state/commands/append_spans.h"
+#include "state/commands/end_transaction.h"
 #include "state/entry.h"
 #include "state/limits.h"
 #include "state/state.h"
@@ -25,10 +27,11 @@ SharedBytes encode_body(const Command& command) {
 /// A command before it has a number.
 struct Proposal {
   std::uint16_t type = 0;
-  /// The body is the encoded command. It is empty for an inline AppendSpans, which is encoded once
-  /// its place in an entry is known.
+  /// The body is the encoded command. It is empty for a command with inline spans, which is encoded
+  /// once its place in an entry is known.
   SharedBytes body;
-  std::optional<state::command::AppendSpans> inline_spans;
+  std::optional<std::variant<state::command::AppendSpans, state::command::EndTransaction>>
+      inline_spans;
   /// These records travel inside the entry.
   BytesChain inline_data;
   /// The command names an object by the proposing incarnation. Under another incarnation it would

@@ -96,6 +96,11 @@ void Batcher::stop(MonoTime give_up) {
 
 void Batcher::flush() {
   const MonoTime now = parts_.loop.now();
+  std::erase_if(queue_, [now](const QueuedBatch& batch) {
+    if (!batch.is_given_up(now)) return false;
+    batch.fail_as_given_up();
+    return true;
+  });
   const std::size_t bytes = std::exchange(queued_bytes_, 0);
   FlushPlan plan = plan_flush(std::exchange(queue_, {}),
                               {inline_bytes_max(), segment_bytes(bytes), kSpansPerCommandMax});

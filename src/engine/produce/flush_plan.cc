@@ -22,17 +22,14 @@ bool continues(const PlannedSpan& planned, const QueuedBatch& batch) {
   if (span.records > INT32_MAX - info.records) return false;
   if (!span.run) return !info.idempotent();
   return info.idempotent() && span.run->producer == info.producer &&
-         span.run->epoch == info.epoch &&
+         span.run->epoch == info.epoch && span.run->transaction == batch.item.transaction &&
          sequence_after(span.run->first_sequence, span.records) == info.base_sequence;
 }
 
 PlannedSpan span_of(const QueuedBatch& batch) {
-  const record::BatchInfo& info = batch.item.info;
   PlannedSpan planned;
   planned.span.at = batch.item.at;
-  if (info.idempotent())
-    planned.span.run =
-        state::ProducerRun{info.producer, info.epoch, info.base_sequence, batch.resumes};
+  if (batch.item.info.idempotent()) planned.span.run = batch.run();
   return planned;
 }
 

@@ -25,29 +25,28 @@ BytesChain stored_bytes_of(const PlannedObject& object) {
   return bytes;
 }
 
-SharedBytes columns_of(const PlannedObject& object) {
+state::command::AppendSpans command_of(const PlannedObject& object) {
   std::vector<state::NewSpan> spans;
   spans.reserve(object.spans.size());
   for (const PlannedSpan& planned : object.spans) spans.push_back(planned.span);
-  return state::encode_spans(spans);
+  return {.columns = state::encode_spans(spans), .transactions = state::encode_transactions(spans)};
 }
 
 Proposal inline_proposal(const PlannedObject& object, BytesChain records) {
   Proposal proposal;
   proposal.type = state::command::AppendSpans::kType;
-  proposal.inline_spans.emplace().columns = columns_of(object);
+  proposal.inline_spans = command_of(object);
   proposal.inline_data = std::move(records);
   return proposal;
 }
 
 Proposal segment_proposal(const PlannedObject& object, const UploadedSegment& segment) {
-  state::command::AppendSpans command;
+  state::command::AppendSpans command = command_of(object);
   command.segment_born_position = narrow<std::int64_t>(segment.born.value);
   command.segment_writer = Uuid::from_bytes(segment.writer.view());
   command.segment_counter = narrow<std::int64_t>(segment.counter);
   command.segment_bytes = narrow<std::int64_t>(segment.bytes);
   command.first_byte = narrow<std::int64_t>(segment.first_byte);
-  command.columns = columns_of(object);
   return make_proposal(command);
 }
 

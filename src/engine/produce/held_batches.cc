@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "engine/limits.h"
+#include "state/transactions/transaction_table.h"
 
 namespace weir::engine {
 
@@ -19,9 +20,11 @@ bool precedes(const QueuedBatch& first, const QueuedBatch& second) {
          first.item.info.base_sequence < second.item.info.base_sequence;
 }
 
-/// Returns the run that an idempotent batch makes by itself.
-state::ProducerRun run_of(const record::BatchInfo& info) {
-  return {info.producer, info.epoch, info.base_sequence};
+/// A batch of the first protocol was given the transaction that this broker then took for the open
+/// one. While its client waits for the answer, it belongs to the one that is open now.
+void look_again(const state::State& state, api::ProduceItem& item) {
+  const state::TransactionalId* id = state.transactions().find(item.info.producer);
+  if (id != nullptr && id->open) item.transaction = state::transaction_begun_at(id->began);
 }
 
 }  // namespace
@@ -41,7 +44,7 @@ bool HeldBatches::try_release(QueuedBatch& batch) {
     return true;
   }
   const record::BatchInfo& info = batch.item.info;
-  state::ItemOutcome now = follower_.state().check_run(batch.item.at, run_of(info), info.records);
+  state::ItemOutcome now = follower_.state().check_run(batch.item.at, batch.run(), info.records);
   switch (now.refusal) {
     case api::Refusal::none: offer_again(std::move(batch)); return true;
     case api::Refusal::duplicate:
@@ -73,6 +76,8 @@ void HeldBatches::examine(QueuedBatch batch, api::Refusal refusal) {
     std::erase_if(found->second, [&](const Offered& offered) {
       return offered.call == batch.call && offered.index == batch.index;
     });
+  if (batch.is_given_up(loop_.now())) return batch.fail_as_given_up();
+  if (refusal == api::Refusal::not_in_transaction) look_again(follower_.state(), batch.item);
   if (try_release(batch)) return;
   if (stopping_)
     batch.fail({ErrorCode::cancelled, "the broker is stopping"});
@@ -92,7 +97,9 @@ void HeldBatches::wait(QueuedBatch batch) {
   const MonoTime latest = now + std::min(left / 2, kAheadLongWaitMax);
   watch_leaders();
   const MonoTime usual = std::min(latest, std::max(now + kAheadWaitMax, leaders_settled_));
-  const MonoTime give_up = follows_offered(batch) ? latest : usual;
+  // A refusal would end the transaction of a batch that has one.
+  const bool patient = batch.item.transaction != state::kNoTransaction || follows_offered(batch);
+  const MonoTime give_up = patient ? latest : usual;
   // Batches wait in the order of their sequences, and none gives up before an earlier one.
   std::vector<Ahead>& waiting = ahead_[batch.item.at];
   auto follows = [&](const Ahead& other) { return precedes(batch, other.batch); };
@@ -200,9 +207,7 @@ rt::Task<void> HeldBatches::refuse(QueuedBatch batch) {
     batch.refuse(api::Refusal::unknown_partition);
     co_return;
   }
-  state::ProducerRun run = run_of(info);
-  run.resumes = batch.resumes;
-  state::ItemOutcome now = follower_.state().check_run(batch.item.at, run, info.records);
+  state::ItemOutcome now = follower_.state().check_run(batch.item.at, batch.run(), info.records);
   if (now.refusal == api::Refusal::none) {
     offer_again(std::move(batch));
     co_return;

@@ -8,6 +8,7 @@
 
 #include "api/engine.h"
 #include "rt/event.h"
+#include "state/spans.h"
 
 namespace weir::engine {
 
@@ -20,6 +21,8 @@ struct ProduceCall {
   std::vector<api::ProduceOutcome> outcomes;
   std::size_t open;
   MonoTime deadline;
+  /// The coroutine has returned, so the `client_gone` flags of the items no longer exist.
+  bool returned = false;
   rt::Event done;
 };
 
@@ -31,6 +34,20 @@ struct QueuedBatch {
   /// The batch has waited in vain for an earlier batch; see state::ProducerRun.
   bool resumes = false;
 
+  /// Returns the run that an idempotent batch makes by itself.
+  state::ProducerRun run() const {
+    return {item.info.producer, item.info.epoch, item.info.base_sequence, resumes,
+            item.transaction};
+  }
+  /// A transactional batch goes no further once its client has given it up, because the client may
+  /// be in its next transaction by now.
+  bool is_given_up(MonoTime now) const {
+    return item.transaction != state::kNoTransaction &&
+           (call->returned || now >= call->deadline || (item.client_gone && *item.client_gone));
+  }
+  void fail_as_given_up() const {
+    fail({ErrorCode::timed_out, "the request was given up before its batch could be committed"});
+  }
   void finish(api::ProduceOutcome outcome) const {
     if (call->open == 0) return;
     outcome.settled = true;

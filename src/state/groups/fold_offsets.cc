@@ -1,7 +1,8 @@
 // CommitOffsets, DeleteOffsets, ExpireOffsets and DeleteGroups, for groups of every kind.
 //
 // Outcomes: CommitOffsets and DeleteOffsets one item per partition, DeleteGroups one per group. A
-// commit that is refused as a whole (generation, member) changes nothing.
+// commit that is refused as a whole (generation, member) changes nothing. The offsets of a
+// commit in a transaction stay pending until that ends.
 #include <algorithm>
 
 #include "base/narrow.h"
@@ -14,6 +15,7 @@
 #include "state/groups/classic.h"
 #include "state/groups/hooks.h"
 #include "state/groups/offset_room.h"
+#include "state/transactions/writes.h"
 
 namespace weir::state {
 namespace {
@@ -23,6 +25,14 @@ using command::CommitOffsets;
 api::Refusal unknown(const Tables& tables, TopicId topic) {
   return tables.topics.find(topic) == nullptr ? api::Refusal::unknown_topic
                                               : api::Refusal::unknown_partition;
+}
+
+bool is_transactional(const CommitOffsets& command) { return command.transaction != 0; }
+
+/// Producers from before KIP-447 do not say which member they work for, and every group lets them.
+bool is_from_bare_producer(const CommitOffsets& command) {
+  return is_transactional(command) && command.generation < 0 && command.member_id.empty() &&
+         !command.instance_id;
 }
 
 /// A member commits under its generation. A commit without one is accepted only by an empty group.
@@ -35,7 +45,8 @@ api::Refusal check_classic(FoldContext& context, Slot group, const CommitOffsets
   const MemberClaim claim{group, command.member_id, command.instance_id};
   const api::Refusal refusal = check_member(groups, claim, command.generation);
   if (refusal != api::Refusal::none) return refusal;
-  if (unit->phase == GroupPhase::completing) return api::Refusal::rebalance_in_progress;
+  if (unit->phase == GroupPhase::completing && !is_transactional(command))
+    return api::Refusal::rebalance_in_progress;
   groups.set_last_sign(context.ledger(), find_claimed(groups, claim).member, context.position());
   return api::Refusal::none;
 }
@@ -60,25 +71,49 @@ Slot group_of(FoldContext& context, const CommitOffsets& command, Verdict& verdi
   return groups.add(context.ledger(), std::move(values));
 }
 
+/// Pending offsets count among the committed ones, so the end of a transaction needs no room.
+bool has_room_for(const FoldContext& context, Slot group, const OffsetValues* before,
+                  const OffsetValues& values) {
+  const Tables& tables = context.tables;
+  OffsetDemand demand{.offsets = tables.offsets.count() + tables.pending_offsets.count(),
+                      .metadata_bytes_total =
+                          tables.offsets.metadata_bytes() + tables.pending_offsets.metadata_bytes(),
+                      .group_id_bytes = tables.groups.group(group)->id.size(),
+                      .metadata_bytes = values.metadata.size()};
+  if (before != nullptr) demand.metadata_bytes_before = before->metadata.size();
+  return offset_fits(demand, context.level);
+}
+
 api::Refusal commit(FoldContext& context, Slot group, const api::PartitionRef& at,
-                    const CommitOffsets::CommittedPartition& partition, std::int64_t commit_ms) {
+                    const CommitOffsets::CommittedPartition& partition,
+                    const CommitOffsets& command) {
   Tables& tables = context.tables;
   const Slot slot = tables.topics.partition_slot(at);
   if (slot == kNoSlot) return unknown(tables, at.topic);
-  OffsetDemand demand{.offsets = tables.offsets.count(),
-                      .metadata_bytes_total = tables.offsets.metadata_bytes(),
-                      .group_id_bytes = tables.groups.group(group)->id.size(),
-                      .metadata_bytes = partition.metadata.size()};
-  if (const GroupOffset* before = tables.offsets.find(group, slot))
-    demand.metadata_bytes_before = (*before)->metadata.size();
-  if (!offset_fits(demand, context.level)) return api::Refusal::limit_reached;
-  OffsetValues values;
-  values.offset = partition.offset;
-  values.leader_epoch = partition.leader_epoch;
-  values.commit_ms = commit_ms;
-  values.committed_at = context.position();
-  values.metadata = partition.metadata;
+  OffsetValues values{.offset = partition.offset,
+                      .leader_epoch = partition.leader_epoch,
+                      .commit_ms = command.commit_ms,
+                      .committed_at = context.position(),
+                      .metadata = partition.metadata};
+  if (is_transactional(command)) {
+    const ProducerId producer(command.producer_id);
+    const PendingOffset* before = tables.pending_offsets.find(producer, group, slot);
+    if (!has_room_for(context, group, before ? &before->values : nullptr, values))
+      return api::Refusal::limit_reached;
+    tables.pending_offsets.write(context.ledger(),
+                                 {.producer = producer,
+                                  .at = at,
+                                  .values = std::move(values),
+                                  .group = group,
+                                  .partition = slot,
+                                  .group_hash = hash64(weir::as_bytes(command.group_id))});
+    return api::Refusal::none;
+  }
+  const GroupOffset* before = tables.offsets.find(group, slot);
+  if (!has_room_for(context, group, before ? &before->values() : nullptr, values))
+    return api::Refusal::limit_reached;
   tables.offsets.set(context.ledger(), group, slot, at, std::move(values));
+  tables.pending_offsets.forget_writes(context.ledger(), group, slot);
   return api::Refusal::none;
 }
 
@@ -86,6 +121,7 @@ void remove_group(FoldContext& context, Slot group) {
   Tables& tables = context.tables;
   tables.groups.drop_classic_members(context.ledger(), group);
   tables.offsets.forget_group(context.ledger(), group);
+  tables.pending_offsets.forget_group(context.ledger(), group);
   tables.groups.remove(context.ledger(), group);
 }
 
@@ -97,21 +133,27 @@ bool is_vacant(const Group& group) {
 
 void fold(FoldContext& context, const CommitOffsets& command, Verdict& verdict) {
   if (!well_formed(command)) return verdict.refuse(api::Refusal::malformed);
+  if (is_transactional(command)) {
+    const api::Refusal refusal = judge_write(context.tables, pair_of(command),
+                                             static_cast<std::uint64_t>(command.transaction));
+    if (refusal != api::Refusal::none) return verdict.refuse(refusal);
+  }
   const Slot group = group_of(context, command, verdict);
   if (group == kNoSlot) return;
   const bool consumer = context.tables.groups.group(group)->kind == api::GroupKind::consumer;
-  if (!consumer) {
+  const bool checked = !is_from_bare_producer(command);
+  if (checked && !consumer) {
     const api::Refusal refusal = check_classic(context, group, command);
     if (refusal != api::Refusal::none) return verdict.refuse(refusal);
   }
+  if (is_transactional(command)) ensure_open(context, ProducerId(command.producer_id));
   const CommitClaim claim{command.member_id, command.instance_id, command.generation};
   for (const auto& topic : command.topics) {
     for (const auto& partition : topic.partitions) {
       const api::PartitionRef at{topic.topic_id, PartitionIndex(partition.partition)};
-      api::Refusal refusal =
-          consumer ? check_consumer_commit(context, group, claim, at) : api::Refusal::none;
-      if (refusal == api::Refusal::none)
-        refusal = commit(context, group, at, partition, command.commit_ms);
+      api::Refusal refusal = checked && consumer ? check_consumer_commit(context, group, claim, at)
+                                                 : api::Refusal::none;
+      if (refusal == api::Refusal::none) refusal = commit(context, group, at, partition, command);
       verdict.item(refusal);
     }
   }
@@ -141,6 +183,7 @@ void fold(FoldContext& context, const command::DeleteOffsets& command, Verdict& 
         verdict.item(api::Refusal::group_reads_topic);
       } else {
         tables.offsets.remove(context.ledger(), group, slot);
+        tables.pending_offsets.forget_writes(context.ledger(), group, slot);
         verdict.item(api::Refusal::none);
       }
     }
@@ -170,7 +213,8 @@ void fold(FoldContext& context, const command::ExpireOffsets& command, Verdict& 
       verdict.item(api::Refusal::group_not_found);
       continue;
     }
-    if (expiry_guard(tables.groups.group(group)) != expired.guard) {
+    if (expiry_guard(tables.groups.group(group)) != expired.guard ||
+        tables.pending_offsets.has(group)) {
       verdict.item(api::Refusal::guard_mismatch);
       continue;
     }

@@ -18,9 +18,13 @@ void drop_below(FoldContext& context, Slot partition, Offset start) {
   context.ledger().edit(context.tables.partitions[partition], [&](Partition& unit, EditKey key) {
     unit.advance_start(key, start, [&](const Span& span) { end_span(context, span); });
   });
+  context.tables.aborted.forget_below(context.ledger(), partition, start);
 }
 
 void drop_partition(FoldContext& context, Slot partition) {
+  Tables& tables = context.tables;
+  tables.aborted.forget_below(context.ledger(), partition, tables.partitions[partition].end());
+  tables.open_partitions.forget_partition(context.ledger(), partition);
   context.ledger().edit(context.tables.partitions[partition], [&](Partition& unit, EditKey key) {
     unit.remove(key, [&](const Span& span) { end_span(context, span); });
   });

@@ -121,6 +121,8 @@ api::Refusal replace(FoldContext& context, const Run& run, Target& target) {
     if (run.compacted_to > unit.compacted_to().value)
       unit.set_compacted_to(key, Offset(run.compacted_to));
   });
+  if (run.without_aborted) tables.aborted.forget_within(context.ledger(), slot, base, end);
+  tables.aborted.forget_below(context.ledger(), slot, Offset(run.compacted_to));
   for (const Span& span : old) tables.objects.release(context.ledger(), span.object, span.bytes);
   tables.span_count = tables.span_count - old.size() + fresh.size();
   for (const Span& span : fresh) target.live_bytes += span.bytes;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "state/limits.h"
+#include "state/transactions/writes.h"
 
 namespace weir::state {
 namespace {
@@ -27,7 +28,10 @@ bool may_have_lost_its_point(const Tables& tables, ProducerId id) {
 
 bool may_resume(const Tables& tables, const api::PartitionRef& at, const ProducerRun& run) {
   const ResumePoint* point = tables.resume_points.find(place_of(tables, at), run.producer);
-  if (point == nullptr) return run.resumes && may_have_lost_its_point(tables, run.producer);
+  // An epoch of the second protocol is one transaction, in which nothing is forgotten.
+  if (point == nullptr)
+    return run.resumes && run.transaction != kAnyTransaction &&
+           may_have_lost_its_point(tables, run.producer);
   if (point->epoch != run.epoch) return false;
   return point->next_sequence == run.first_sequence || (run.resumes && point->topic_deleted);
 }
@@ -55,28 +59,48 @@ void keep_resume_points(FoldContext& context, Slot first, Sequences::Links Seque
   });
 }
 
+/// Forgets the longest idle producer, or passes over it if its transaction is open.
+void displace_one(FoldContext& context, std::uint64_t& uses) {
+  ProducerTable& producers = context.tables.producers;
+  const Producer& idle = *producers.longest_idle();
+  if (context.tables.transactions.is_open(idle.id()))
+    producers.renew_longest_idle(context.ledger(), ++uses);
+  else
+    forget_producer(context, idle);
+}
+
 }  // namespace
 
 ItemOutcome admission_of(const Tables& tables, Slot partition, const ProducerRun& run,
                          std::int32_t records) {
+  if (const api::Refusal refusal = judge_run(tables, partition, run); refusal != api::Refusal::none)
+    return {refusal, 0};
   const Partition& target = tables.partitions[partition];
   const ItemOutcome checked = tables.producers.check(partition, run, records, target.end());
-  if (checked.refusal == api::Refusal::unknown_producer && may_resume(tables, target.ref(), run))
-    return {api::Refusal::none, target.end().value};
+  if (checked.refusal != api::Refusal::unknown_producer) return checked;
+  if (may_resume(tables, target.ref(), run)) return {api::Refusal::none, target.end().value};
+  if (run.transaction == kAnyTransaction) return {api::Refusal::out_of_order_sequence, 0};
   return checked;
 }
 
-void accept_run(FoldContext& context, Slot partition, const ProducerRun& run,
-                const ProducerTable::Accepted& accepted) {
+void accept_run(FoldContext& context, Slot partition, const NewSpan& span, Offset base,
+                std::uint64_t& uses) {
   ProducerTable& producers = context.tables.producers;
-  if (producers.full() && producers.find(run.producer) == nullptr)
-    forget_producer(context, *producers.longest_idle());
-  producers.accept(context.ledger(), partition, run, accepted);
+  const ProducerRun& run = *span.run;
+  while (producers.full() && producers.find(run.producer) == nullptr) displace_one(context, uses);
+  producers.accept(context.ledger(), partition, run,
+                   {.position = context.position(),
+                    .use = ++uses,
+                    .base = base,
+                    .records = span.records,
+                    .batches = span.batches});
   if (context.level < kLevel2) return;
   for (std::size_t i = 0; i < kProducersDisplacedPerRunMax; ++i) {
-    if (producers.sequences_count() <= producers.pairs_max || producers.producer_count() == 1)
+    // The producer of this run is the last one left that could go.
+    if (producers.sequences_count() <= producers.pairs_max ||
+        producers.longest_idle()->id() == run.producer)
       return;
-    forget_producer(context, *producers.longest_idle());
+    displace_one(context, uses);
   }
 }
 

@@ -12,14 +12,15 @@
 
 namespace weir::state {
 
-/// Decides whether a run is new, a duplicate or refused, as RunMemory does, but also lets a
-/// forgotten producer resume.
+/// Decides whether a run is new, a duplicate or refused: by its transaction first, then as
+/// RunMemory does. It also lets a forgotten producer resume.
 ItemOutcome admission_of(const Tables& tables, Slot partition, const ProducerRun& run,
                          std::int32_t records);
-/// Remembers a run that `admission_of` accepted, and keeps the number of producers within its
-/// limits.
-void accept_run(FoldContext& context, Slot partition, const ProducerRun& run,
-                const ProducerTable::Accepted& accepted);
+/// Remembers the run of a span that was placed at `base`, and keeps the number of producers within
+/// its limits. One with an open transaction is never displaced. `uses` counts on from the single
+/// value `producer_uses`, and the caller stores it.
+void accept_run(FoldContext& context, Slot partition, const NewSpan& span, Offset base,
+                std::uint64_t& uses);
 
 /// Forgets a producer in all partitions. From level 2 its resume points are kept.
 void forget_producer(FoldContext& context, const Producer& producer);

@@ -24,7 +24,8 @@ void fold(FoldContext& context, const command::ExpireProducers& command, Verdict
     const Producer* producer = producers.find(ProducerId(item.producer_id));
     if (producer == nullptr) {
       verdict.item(api::Refusal::not_found);
-    } else if (producer->last_position().value != static_cast<std::uint64_t>(item.last_position)) {
+    } else if (producer->last_position().value != static_cast<std::uint64_t>(item.last_position) ||
+               context.tables.transactions.is_open(producer->id())) {
       verdict.item(api::Refusal::guard_mismatch);
     } else {
       forget_producer(context, *producer);

@@ -78,6 +78,14 @@ void ProducerTable::accept(Ledger& ledger, Slot partition, const ProducerRun& ru
   link_youngest(owner);
 }
 
+void ProducerTable::renew_longest_idle(Ledger& ledger, std::uint64_t use) {
+  const Slot slot = oldest_;
+  ledger.edit(producers_[slot],
+              [&](Producer& unit, EditKey key) { unit.use(key, unit.last_position(), use); });
+  unlink_use(slot);
+  link_youngest(slot);
+}
+
 bool ProducerTable::expire(Ledger& ledger, ProducerId id) {
   Slot slot = find_producer(id);
   if (slot == kNoSlot) return false;

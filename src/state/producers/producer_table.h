@@ -112,6 +112,8 @@ class ProducerTable {
   };
   /// Remembers a run that was accepted; makes room for a new producer.
   void accept(Ledger& ledger, Slot partition, const ProducerRun& run, const Accepted& accepted);
+  /// Moves the longest idle producer to the end of the order, as if it had been used.
+  void renew_longest_idle(Ledger& ledger, std::uint64_t use);
   /// Forgets a producer in all partitions, or returns false if it is unknown.
   bool expire(Ledger& ledger, ProducerId id);
   /// Forgets all runs of a partition that is being deleted.

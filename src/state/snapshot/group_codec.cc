@@ -129,15 +129,16 @@ ReadMember read_group_member(Reader& in) {
   return read;
 }
 
-void write_unit(Writer& out, const std::string& group, const GroupOffset& offset) {
+void write_group_offset(Writer& out, const std::string& group, const api::PartitionRef& at,
+                        const OffsetValues& values) {
   write_text(out, group);
-  out.raw(offset.at().topic.view());
-  out.uvarint(static_cast<std::uint64_t>(offset.at().partition.value));
-  out.varlong(offset->offset);
-  out.varint(offset->leader_epoch);
-  out.varlong(offset->commit_ms);
-  out.uvarint(offset->committed_at.value);
-  write_text(out, offset->metadata);
+  out.raw(at.topic.view());
+  out.uvarint(static_cast<std::uint64_t>(at.partition.value));
+  out.varlong(values.offset);
+  out.varint(values.leader_epoch);
+  out.varlong(values.commit_ms);
+  out.uvarint(values.committed_at.value);
+  write_text(out, values.metadata);
 }
 
 ReadOffset read_group_offset(Reader& in) {

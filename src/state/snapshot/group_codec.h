@@ -19,7 +19,8 @@ namespace weir::state {
 void write_unit(serial::Writer& out, const Group& group);
 /// These write a member or an offset together with the id of its group.
 void write_unit(serial::Writer& out, const std::string& group, const GroupMember& member);
-void write_unit(serial::Writer& out, const std::string& group, const GroupOffset& offset);
+void write_group_offset(serial::Writer& out, const std::string& group, const api::PartitionRef& at,
+                        const OffsetValues& values);
 
 struct ReadGroup {
   GroupValues values;

@@ -10,6 +10,7 @@
 #include "state/snapshot/group_codec.h"
 #include "state/snapshot/security_codec.h"
 #include "state/snapshot/snapshot.h"
+#include "state/snapshot/transaction_codec.h"
 #include "state/snapshot/unit_codec.h"
 
 namespace weir::state {
@@ -71,9 +72,13 @@ class Loader {
     WEIR_TRY(read(SectionKind::groups, &Loader::add_group));
     WEIR_TRY(read(SectionKind::group_members, &Loader::add_group_member));
     WEIR_TRY(read(SectionKind::group_offsets, &Loader::add_group_offset));
+    WEIR_TRY(read(SectionKind::transactional_ids, &Loader::add_by<restore_transactional_id>));
+    WEIR_TRY(read(SectionKind::open_partitions, &Loader::add_by<restore_open_partition>));
+    WEIR_TRY(read(SectionKind::pending_offsets, &Loader::add_by<restore_pending_offset>));
+    WEIR_TRY(read(SectionKind::aborted_ranges, &Loader::add_by<restore_aborted_range>));
     WEIR_TRY(read(SectionKind::clock, &Loader::add_clock));
     WEIR_TRY(read(SectionKind::digest_votes, &Loader::add_digest_votes));
-    WEIR_TRY(read(SectionKind::security, &Loader::add_security));
+    WEIR_TRY(read(SectionKind::security, &Loader::add_by<restore_security_unit>));
     if (!tables_.meta.live()) return corrupt("has no single values");
     if (partitions_read_ != tables_.partitions.used()) return corrupt("lacks partitions");
     if (!accounts_.settled()) return corrupt("objects hold more bytes alive than spans name");
@@ -202,7 +207,10 @@ class Loader {
            resources.restore(tables_.ledger, read.key, std::move(read.configs), read.version);
   }
 
-  bool add_security(serial::Reader& in) { return restore_security_unit(in, tables_); }
+  template <bool (*Restore)(serial::Reader&, Tables&)>
+  bool add_by(serial::Reader& in) {
+    return Restore(in, tables_);
+  }
 
   bool add_topic(serial::Reader& in) {
     api::TopicInfo topic = read_topic(in);

@@ -7,6 +7,7 @@
 #include "state/snapshot/group_codec.h"
 #include "state/snapshot/security_codec.h"
 #include "state/snapshot/snapshot.h"
+#include "state/snapshot/transaction_codec.h"
 #include "state/snapshot/unit_codec.h"
 
 namespace weir::state {
@@ -31,6 +32,10 @@ class SnapshotWriter::Impl final : public SnapshotSink {
     groups_.end = tables_.groups.groups().end();
     members_.end = tables_.groups.members().end();
     offsets_.end = tables_.offsets.offsets().end();
+    ids_.end = tables_.transactions.rows().slab().end();
+    open_.end = tables_.open_partitions.rows().slab().end();
+    pending_.end = tables_.pending_offsets.rows().slab().end();
+    aborted_.end = tables_.aborted.rows().slab().end();
     tables_.ledger.set_sink(this);
     ++tables_.ledger.snapshot;
     write_small_units();
@@ -46,7 +51,11 @@ class SnapshotWriter::Impl final : public SnapshotSink {
            scan(producers_, tables_.producers.producers()) &&
            scan(sequences_, tables_.producers.sequences()) &&
            scan(groups_, tables_.groups.groups()) && scan(members_, tables_.groups.members()) &&
-           scan(offsets_, tables_.offsets.offsets());
+           scan(offsets_, tables_.offsets.offsets()) &&
+           scan(ids_, tables_.transactions.rows().slab()) &&
+           scan(open_, tables_.open_partitions.rows().slab()) &&
+           scan(pending_, tables_.pending_offsets.rows().slab()) &&
+           scan(aborted_, tables_.aborted.rows().slab());
   }
 
   BytesChain finish() {
@@ -85,6 +94,10 @@ class SnapshotWriter::Impl final : public SnapshotSink {
   void before_change(Group& unit) override { see(unit); }
   void before_change(GroupMember& unit) override { see(unit); }
   void before_change(GroupOffset& unit) override { see(unit); }
+  void before_change(Row<TransactionalId>& unit) override { see(unit); }
+  void before_change(Row<OpenPartitionRow>& unit) override { see(unit); }
+  void before_change(Row<PendingOffset>& unit) override { see(unit); }
+  void before_change(Row<AbortedRow>& unit) override { see(unit); }
   void before_change(InlineUnit& unit) override {
     see_chunk(unit.first_sequence() / InlineChunk::kObjects, unit.chunk());
   }
@@ -134,7 +147,21 @@ class SnapshotWriter::Impl final : public SnapshotSink {
     write_unit(next_unit(SectionKind::group_members), tables_.groups.group(unit.group)->id, unit);
   }
   void write(const GroupOffset& unit) {
-    write_unit(next_unit(SectionKind::group_offsets), tables_.groups.group(unit.group)->id, unit);
+    write_group_offset(next_unit(SectionKind::group_offsets), tables_.groups.group(unit.group)->id,
+                       unit.at(), unit.values());
+  }
+  void write(const Row<TransactionalId>& unit) {
+    write_unit(next_unit(SectionKind::transactional_ids), unit.values());
+  }
+  void write(const Row<OpenPartitionRow>& unit) {
+    write_unit(next_unit(SectionKind::open_partitions), unit.values());
+  }
+  void write(const Row<PendingOffset>& unit) {
+    write_unit(next_unit(SectionKind::pending_offsets),
+               tables_.groups.group(unit.values().group)->id, unit.values());
+  }
+  void write(const Row<AbortedRow>& unit) {
+    write_unit(next_unit(SectionKind::aborted_ranges), unit.values());
   }
   void write(const Segment& unit) {
     write_unit(next_unit(SectionKind::segments), unit);
@@ -198,6 +225,10 @@ class SnapshotWriter::Impl final : public SnapshotSink {
   Scan groups_;
   Scan members_;
   Scan offsets_;
+  Scan ids_;
+  Scan open_;
+  Scan pending_;
+  Scan aborted_;
 };
 
 SnapshotWriter::SnapshotWriter(State& state) : impl_(std::make_unique<Impl>(state)) {}

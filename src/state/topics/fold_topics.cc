@@ -53,6 +53,7 @@ api::Refusal remove(FoldContext& context, TopicId id) {
   for (Slot slot : topic->partitions()) {
     forget_producers_of(context, slot);
     tables.offsets.forget_partition(context.ledger(), slot);
+    tables.pending_offsets.forget_partition(context.ledger(), slot);
     drop_partition(context, slot);
   }
   tables.topics.remove(context.ledger(), id);
