@@ -1,8 +1,7 @@
 // Control batches: the markers that end a transaction (KIP-98).
 //
 // A marker takes one offset, and consumers take commit or abort from it. Key: int16 version, int16
-// type; value: int16 version, int32 coordinator epoch. The broker does not serve transactions, so
-// it writes no markers; merging and compaction already handle them.
+// type; value: int16 version, int32 coordinator epoch.
 //
 // Tests: golden_test.cc.
 #pragma once

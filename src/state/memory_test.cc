@@ -7,6 +7,7 @@
 #include "state/commands/append_spans.h"
 #include "state/limits.h"
 #include "state/testing/log_builder.h"
+#include "state/testing/transaction_rig.h"
 
 namespace weir::state {
 namespace {
@@ -116,6 +117,30 @@ TEST(Memory, of_a_million_one_span_inline_entries_is_below_forty_megabytes) {
   EXPECT_EQ(cluster.state().counts().inline_objects, 1'000'000u);
   EXPECT_LE(bytes, std::size_t{40} << 20);
   std::printf("1,000,000 inline entries: %.1f MB\n", static_cast<double>(bytes) / 1e6);
+}
+
+TEST(Memory, of_a_hundred_thousand_transactional_ids_is_below_eighty_megabytes) {
+#ifdef WEIR_ALLOCATOR_IS_REPLACED
+  GTEST_SKIP() << "the allocator is a sanitizer's";
+#endif
+  testing::TransactionRig rig(10);
+  for (int i = 0; i < 100'000; ++i) {
+    rig.name = std::to_string(1'000'000 + i) + std::string(41, 'x');
+    const api::ProducerPair pair = rig.init();
+    std::vector<NewSpan> spans;
+    for (std::int32_t partition = 0; i % 10 == 0 && partition < 10; ++partition)
+      spans.push_back(testing::run_span(rig.topic, partition, 1,
+                                        {pair.id, pair.epoch, 0, false, kAnyTransaction}));
+    if (!spans.empty()) rig.append(spans);
+  }
+  // The rig keeps its log, so a copy of the state is measured.
+  const std::size_t before = allocated_bytes();
+  const Result<State> loaded = testing::through_snapshot(rig.state());
+  const std::size_t bytes = allocated_bytes() - before;
+  EXPECT_EQ(loaded.value().counts().open_partitions, 100'000u);
+  EXPECT_LT(bytes, std::size_t{80} << 20);
+  std::printf("100,000 transactional ids, 10,000 open in 10 partitions: %.1f MB\n",
+              static_cast<double>(bytes) / 1e6);
 }
 
 }  // namespace
