@@ -27,6 +27,17 @@ std::int64_t date_for_lag(const state::State& state, const state::SpanInfo& span
 
 Offset end_of(const state::SpanInfo& span) { return Offset(span.base.value + span.records); }
 
+/// A transaction that begins below `end` may have its marker anywhere behind it.
+std::vector<compaction::AbortedTransaction> aborted_below(const state::State& state,
+                                                          api::PartitionRef at, Offset end) {
+  std::vector<compaction::AbortedTransaction> aborted;
+  state.visit_aborted(at, Offset(0), [&](const state::AbortedRange& range) {
+    if (range.first < end) aborted.push_back({range.producer, range.first, range.marker});
+    return true;
+  });
+  return aborted;
+}
+
 }  // namespace
 
 std::optional<CompactionPlan> plan_compaction(const state::State& state,
@@ -44,8 +55,7 @@ std::optional<CompactionPlan> plan_compaction(const state::State& state,
   });
   if (due.reason() == compaction::Due::Reason::not_due) return std::nullopt;
 
-  CompactionPlan plan;
-  plan.at = at;
+  CompactionPlan plan(at, aborted_below(state, at, due.dirty_end()));
   plan.dirty_bytes = due.dirty_bytes();
   plan.pass.start = info->start;
   plan.pass.dirty_begin = due.dirty_begin();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "api/topic_settings.h"
@@ -13,7 +14,14 @@
 namespace weir::engine {
 
 struct CompactionPlan {
+  CompactionPlan(api::PartitionRef partition, std::vector<compaction::AbortedTransaction> known)
+      : at(partition), aborted(std::move(known)) {}
+
   api::PartitionRef at;
+  /// The aborted transactions that begin below the end of the dirty range, from the same look at
+  /// the state as the spans. One that is missing would replace committed values, so there is no
+  /// default.
+  std::vector<compaction::AbortedTransaction> aborted;
   compaction::PassOptions pass;
   /// The spans from the start of the partition to the end of the dirty range.
   std::vector<state::SpanInfo> spans;

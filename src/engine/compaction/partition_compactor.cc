@@ -58,8 +58,7 @@ PartitionCompactor::PartitionCompactor(JobContext& context, const CompactionPlan
                                        FailingObjects& failing)
     : context_(context),
       plan_(plan),
-      // Transactions that were aborted are not yet part of the state.
-      pass_(plan.pass, map, {}, plan.producers),
+      pass_(plan.pass, map, plan.aborted, plan.producers),
       loaded_(loaded),
       failing_(failing) {}
 
