@@ -46,6 +46,16 @@ json::array brokers_of(const state::State& state) {
   return out;
 }
 
+/// The line is left out for a cluster that uses no transactions.
+std::string transactions_line(const state::StateCounts& counts) {
+  if (counts.transactional_ids == 0 && counts.aborted_ranges == 0) return {};
+  return "  " + std::to_string(counts.transactional_ids) + " transactional ids, " +
+         std::to_string(counts.open_transactions) + " open transactions with " +
+         std::to_string(counts.open_partitions) + " partitions and " +
+         std::to_string(counts.pending_offsets) + " offsets, " +
+         std::to_string(counts.aborted_ranges) + " aborted ranges\n";
+}
+
 struct TopicSum {
   std::int64_t records = 0;
   std::uint64_t bytes = 0;
@@ -66,6 +76,7 @@ json::object partition_json(const state::State& state, api::PartitionRef at, Top
   return {{"partition", at.partition.value},
           {"start", info->start.value},
           {"end", info->end.value},
+          {"last_stable", info->last_stable.value},
           {"bytes", info->bytes},
           {"spans", spans},
           {"max_timestamp_ms", info->max_timestamp_ms}};
@@ -120,11 +131,19 @@ Shown show_snapshot(const std::string& name, const SharedBytes& bytes) {
     return shown;
   }
   state::StateCounts counts = state->counts();
-  shown.json["counts"] = json::object{
-      {"topics", counts.topics},     {"partitions", counts.partitions},
-      {"spans", counts.spans},       {"inline_objects", counts.inline_objects},
-      {"segments", counts.segments}, {"producers", counts.producers},
-      {"brokers", counts.brokers},   {"producer_partitions", counts.producer_partitions}};
+  shown.json["counts"] = json::object{{"topics", counts.topics},
+                                      {"partitions", counts.partitions},
+                                      {"spans", counts.spans},
+                                      {"inline_objects", counts.inline_objects},
+                                      {"segments", counts.segments},
+                                      {"producers", counts.producers},
+                                      {"brokers", counts.brokers},
+                                      {"producer_partitions", counts.producer_partitions},
+                                      {"transactional_ids", counts.transactional_ids},
+                                      {"open_transactions", counts.open_transactions},
+                                      {"open_partitions", counts.open_partitions},
+                                      {"pending_offsets", counts.pending_offsets},
+                                      {"aborted_ranges", counts.aborted_ranges}};
   shown.json["horizon"] = state->horizon().value;
   shown.json["placement_epoch"] = state->placement_epoch().value;
   shown.json["brokers"] = brokers_of(*state);
@@ -133,7 +152,8 @@ Shown show_snapshot(const std::string& name, const SharedBytes& bytes) {
   shown.text += "  " + std::to_string(counts.segments) + " segments, " +
                 std::to_string(counts.inline_objects) + " inline objects, " +
                 std::to_string(counts.producers) + " producers, " + std::to_string(counts.brokers) +
-                " brokers, horizon " + std::to_string(state->horizon().value) + "\n" + table.text();
+                " brokers, horizon " + std::to_string(state->horizon().value) + "\n" +
+                transactions_line(counts) + table.text();
   return shown;
 }
 

@@ -1,5 +1,6 @@
 // What the commands of a log entry say, in the fields that a person asks about. Those that are not
 // here are shown by name and size.
+#include <array>
 #include <boost/json/array.hpp>
 #include <chrono>
 #include <cstdio>
@@ -46,6 +47,77 @@ void describe_writer(const Uuid& writer, const Out& out) {
   if (writer.is_nil()) return;
   out.json["segment_writer"] = json_text(writer.hex());
   out.line("in a segment written by " + writer.hex());
+}
+
+template <class Command>
+std::string pair_text(const Command& in) {
+  return "producer " + std::to_string(in.producer_id) + " epoch " +
+         std::to_string(in.producer_epoch);
+}
+
+/// Describes the number by which a write names its transaction (state/spans.h), and returns the
+/// words for it.
+std::string add_transaction(std::uint64_t number, json::object& item) {
+  if (number == state::kNoTransaction) return {};
+  item["transactional"] = true;
+  if (number == state::kAnyTransaction) return ", in a transaction";
+  const std::uint64_t began = number - state::transaction_begun_at(Position(0));
+  item["transaction_began"] = began;
+  return ", in the transaction that began at position " + std::to_string(began);
+}
+
+template <class Command>
+void describe_claim(const Command& in, const Out& out) {
+  out.json["transactional_id"] = json_text(in.transactional_id);
+  out.json["producer_id"] = in.producer_id;
+  out.json["producer_epoch"] = in.producer_epoch;
+  out.line("transactional id " + in.transactional_id + ", " +
+           (in.producer_id < 0 ? "a new instance" : pair_text(in)));
+}
+
+void describe(const InitTransactionalId& in, const Out& out) {
+  describe_claim(in, out);
+  out.json["timeout_ms"] = in.timeout_ms;
+  out.json["guard_opened"] = in.guard_opened;
+  out.line("time-out " + std::to_string(in.timeout_ms) + " ms");
+}
+
+void describe(const BeginTransaction& in, const Out& out) {
+  describe_claim(in, out);
+  out.json["guard_began"] = in.guard_began;
+}
+
+void describe(const EndTransaction& in, const std::vector<state::NewSpan>& markers,
+              const Out& out) {
+  constexpr std::array<const char*, 3> kEnders{"broker", "client of the first protocol",
+                                               "client of the second protocol"};
+  const auto index = static_cast<std::uint8_t>(in.ended_by);
+  const std::string ender = index < kEnders.size() ? kEnders[index] : "stranger";
+  describe_claim(in, out);
+  out.json["guard_began"] = in.guard_began;
+  out.json["commit"] = in.commit;
+  out.json["ended_by"] = json_text(ender);
+  out.line((in.commit ? "commit by a " : "abort by a ") + ender);
+  json::array list;
+  for (const state::NewSpan& marker : markers) {
+    json::object item = out.topic_json(marker.at.topic);
+    item["partition"] = marker.at.partition.value;
+    item["timestamp_ms"] = marker.max_timestamp_ms;
+    list.push_back(std::move(item));
+    out.line("topic " + out.topic(marker.at.topic) + " partition " +
+             std::to_string(marker.at.partition.value) + ": marker");
+  }
+  out.json["markers"] = std::move(list);
+}
+
+void describe(const ExpireTransactionalIds& in, const Out& out) {
+  json::array list;
+  for (const auto& id : in.ids) {
+    list.push_back(
+        json::object{{"producer_id", id.producer_id}, {"guard_changed", id.guard_changed}});
+    out.line("the transactional id of producer " + std::to_string(id.producer_id));
+  }
+  out.json["ids"] = std::move(list);
 }
 
 void describe(const RaiseFeatureLevel& in, const Out& out) {
@@ -152,6 +224,10 @@ void describe(const CommitOffsets& in, const Out& out) {
                std::to_string(partition.offset));
     }
   out.json["offsets"] = std::move(list);
+  if (in.transaction == 0) return;
+  out.json["producer_id"] = in.producer_id;
+  out.json["producer_epoch"] = in.producer_epoch;
+  out.line(pair_text(in) + add_transaction(static_cast<std::uint64_t>(in.transaction), out.json));
 }
 
 void describe(const JoinGroup& in, const Out& out) {
@@ -176,10 +252,13 @@ void describe(const ReplaceSpans& in, const Out& out) {
     item["base_offset"] = run.base_offset;
     item["end_offset"] = run.end_offset;
     add_guards(run, item);
+    if (run.compacted_to >= 0) item["compacted_to"] = run.compacted_to;
+    if (run.without_aborted) item["without_aborted"] = true;
     list.push_back(std::move(item));
     out.line("topic " + out.topic(run.topic_id) + " partition " + std::to_string(run.partition) +
              ": offsets " + std::to_string(run.base_offset) + " to " +
-             std::to_string(run.end_offset - 1));
+             std::to_string(run.end_offset - 1) +
+             (run.without_aborted ? ", without aborted records" : ""));
   }
   out.json["segment_bytes"] = in.segment_bytes;
   describe_writer(in.segment_writer, out);
@@ -201,7 +280,9 @@ void describe(const AppendSpans& in, const std::vector<state::NewSpan>& spans, c
     item["records"] = span.records;
     item["batches"] = span.batches;
     item["max_timestamp_ms"] = span.max_timestamp_ms;
+    std::string transaction;
     if (span.run) {
+      transaction = add_transaction(span.run->transaction, item);
       item["producer_id"] = span.run->producer.value;
       item["producer_epoch"] = span.run->epoch.value;
       item["first_sequence"] = span.run->first_sequence;
@@ -210,7 +291,7 @@ void describe(const AppendSpans& in, const std::vector<state::NewSpan>& spans, c
     list.push_back(std::move(item));
     out.line("topic " + out.topic(span.at.topic) + " partition " +
              std::to_string(span.at.partition.value) + ": " + std::to_string(span.records) +
-             " records, " + std::to_string(span.bytes) + " bytes");
+             " records, " + std::to_string(span.bytes) + " bytes" + transaction);
   }
   if (!is_inline) describe_writer(in.segment_writer, out);
   out.json["spans"] = std::move(list);
@@ -231,7 +312,14 @@ bool decode_and_describe(const state::EncodedCommand& encoded, FeatureLevel leve
     std::vector<state::NewSpan> spans;
     if (!decode_body(encoded, level, command)) return false;
     if (!state::decode_spans(command.columns.view(), spans)) return false;
+    if (!state::decode_transactions(command.transactions.view(), spans)) return false;
     describe(command, spans, out);
+  } else if constexpr (std::is_same_v<Command, EndTransaction>) {
+    std::vector<state::NewSpan> markers;
+    if (!decode_body(encoded, level, command)) return false;
+    if (!command.columns.empty() && !state::decode_spans(command.columns.view(), markers))
+      return false;
+    describe(command, markers, out);
   } else if constexpr (requires { describe(command, out); }) {
     if (!decode_body(encoded, level, command)) return false;
     describe(command, out);
