@@ -18,7 +18,7 @@ WallMillis promised_timestamp(const BatchView& batch) {
 }
 
 bool worth_reading(const BatchView& batch, Offset offset_min) {
-  return batch.record_count() > 0 && batch.last_offset() >= offset_min;
+  return !batch.control() && batch.record_count() > 0 && batch.last_offset() >= offset_min;
 }
 
 using Match = Checked<std::optional<TimestampMatch>>;

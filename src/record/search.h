@@ -2,7 +2,7 @@
 //
 // Header timestamps choose the batch, the records of that batch decide. The region's batches must
 // be stamped: offsets are taken from their headers. A header that promises a timestamp which none
-// of its records has is passed over.
+// of its records has is passed over. So is a control batch, whose record no consumer sees.
 #pragma once
 
 #include <optional>

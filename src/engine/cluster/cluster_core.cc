@@ -116,7 +116,7 @@ void ClusterCore::after_fold(const state::EntryView& entry, const state::Folded&
   groups_.on_folded(entry);
   // The data half must follow the proposer. It takes pending commands back, and the fetches that
   // it wakes expect the batches that the outcomes have put into the cache.
-  data_->after_fold(entry, follower_.mutable_state().take_changed_partitions());
+  data_->after_fold(entry, folded, follower_.mutable_state().take_changed_partitions());
 }
 
 /// The order has the same reasons as after a fold.

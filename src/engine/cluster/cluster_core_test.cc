@@ -30,7 +30,8 @@ struct CoreNode final : DataHalf {
              std::move(options)) {
     core.attach(*this);
   }
-  void after_fold(const state::EntryView&, const state::ChangedPartitions&) override {
+  void after_fold(const state::EntryView&, const state::Folded&,
+                  const state::ChangedPartitions&) override {
     pending_after_fold = core.proposer().pending();
   }
   void after_reload() override {}

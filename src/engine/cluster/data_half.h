@@ -16,7 +16,7 @@ class DataHalf {
   virtual ~DataHalf() = default;
 
   /// An entry was folded, and this broker's commands in it have got their outcomes.
-  virtual void after_fold(const state::EntryView& entry,
+  virtual void after_fold(const state::EntryView& entry, const state::Folded& folded,
                           const state::ChangedPartitions& changed) = 0;
   /// A snapshot has replaced the state, so anything may have changed.
   virtual void after_reload() = 0;

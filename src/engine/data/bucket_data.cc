@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "engine/fetch/marker_cache.h"
 #include "engine/fetch/timestamps.h"
 
 namespace weir::engine {
@@ -74,8 +75,9 @@ rt::Task<void> BucketData::join() {
   co_await fetcher_.stop();
 }
 
-void BucketData::after_fold(const state::EntryView& entry,
+void BucketData::after_fold(const state::EntryView& entry, const state::Folded& folded,
                             const state::ChangedPartitions& changed) {
+  cache_markers(core_.follower().state(), entry, folded, cache_);
   reader_.on_folded(entry);
   maintenance_.on_folded(entry);
   wake_waiting_for(changed);

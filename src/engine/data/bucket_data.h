@@ -59,7 +59,8 @@ class BucketData final : public DataHalf {
       std::vector<api::TimestampQuery> queries, MonoTime deadline);
   void wake_parked() { fetcher_.wake_all(); }
 
-  void after_fold(const state::EntryView& entry, const state::ChangedPartitions& changed) override;
+  void after_fold(const state::EntryView& entry, const state::Folded& folded,
+                  const state::ChangedPartitions& changed) override;
   void after_reload() override;
   std::size_t parked_fetches() const override { return fetcher_.parked(); }
   bool busy() const override { return batcher_.queued() > 0 || reader_.loads_waiting(); }

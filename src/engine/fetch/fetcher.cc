@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/fetch/committed_read.h"
 #include "engine/limits.h"
 
 namespace weir::engine {
@@ -41,14 +42,16 @@ void Fetcher::recount(Call& call, std::uint32_t index) const {
   if (call.bad[index]) return;
   auto info = follower_.state().partition(item.at);
   Offset limit = limit_of(*info, call.options.isolation);
+  // A merged span may reach across the last stable offset.
+  if (item.offset >= limit) return;
   std::uint64_t bytes = 0;
   follower_.state().visit_spans(item.at, item.offset, [&](const state::SpanInfo& span) {
     if (span.base >= limit) return false;
     bytes += span.bytes;
     return bytes < item.bytes_max && bytes < call.options.bytes_min;
   });
-  // A span counts whole although the fetch may start inside it: at worst an answer is somewhat
-  // smaller than asked.
+  // A span counts whole although the fetch may start or end inside it: at worst an answer is
+  // somewhat smaller than asked.
   call.available[index] =
       static_cast<std::uint32_t>(std::min<std::uint64_t>(bytes, std::max(item.bytes_max, 1u)));
   call.available_sum += call.available[index];
@@ -182,15 +185,13 @@ rt::Task<std::vector<api::FetchedPartition>> Fetcher::answer(Call& call,
                         .before = limit,
                         .bytes_max = std::min<std::size_t>(item.bytes_max, room),
                         .first_batch_always = first};
-    auto records = co_await reader_.read(range, reading);
-    if (!records) {
+    if (auto done = co_await read(range, call.options.isolation, reading, answer); !done) {
       // Reading may have folded what makes the request void: a new start, a deleted topic.
       answer.refusal = refusal_of(item);
       if (auto now = follower_.state().partition(item.at)) answer.info = *now;
-      if (answer.refusal == api::Refusal::none) answer.failure = records.error();
+      if (answer.refusal == api::Refusal::none) answer.failure = done.error();
       continue;
     }
-    answer.records = std::move(*records);
     // The answer is as good as full: further partitions would be loaded for nothing.
     if (answer.records.empty() && room <= item.bytes_max && !first)
       reading.loads = Reader::Reading::Loads::none;
@@ -199,6 +200,21 @@ rt::Task<std::vector<api::FetchedPartition>> Fetcher::answer(Call& call,
   }
   read_ahead(call, out);
   co_return out;
+}
+
+rt::Task<Result<void>> Fetcher::read(Reader::Range range, api::Isolation isolation,
+                                     Reader::Reading& reading, api::FetchedPartition& answer) {
+  if (isolation == api::Isolation::read_committed) {
+    auto found = co_await read_committed(follower_, reader_, range, reading);
+    if (!found) co_return std::unexpected(found.error());
+    answer.records = std::move(found->records);
+    answer.aborted = std::move(found->aborted);
+  } else {
+    auto records = co_await reader_.read(range, reading);
+    if (!records) co_return std::unexpected(records.error());
+    answer.records = std::move(*records);
+  }
+  co_return Result<void>{};
 }
 
 void Fetcher::read_ahead(const Call& call, const std::vector<api::FetchedPartition>& answers) {

@@ -4,7 +4,8 @@
 // partitions it changed, and a woken fetch looks only at those partitions, so a commit costs
 // O(changed partitions), not O(session). While a catch-up reader's client takes an answer in, what
 // it will ask for next is loaded. Refusals (unknown partition, offset out of range) are said after
-// a barrier only; an empty answer claims nothing and needs none.
+// a barrier only; an empty answer claims nothing and needs none. With `read_committed` a partition
+// ends at its last stable offset.
 #pragma once
 
 #include <unordered_map>
@@ -63,6 +64,9 @@ class Fetcher {
   rt::Task<void> wait(Call& call, const bool* cancelled);
   rt::Task<std::vector<api::FetchedPartition>> answer(Call& call,
                                                       std::optional<Error> barrier_failure);
+  /// Gives `answer` its records, and the aborted transactions if the isolation asks for them.
+  rt::Task<Result<void>> read(Reader::Range range, api::Isolation isolation,
+                              Reader::Reading& reading, api::FetchedPartition& answer);
   void read_ahead(const Call& call, const std::vector<api::FetchedPartition>& answers);
   rt::Task<void> load_ahead(std::vector<Reader::Range> ranges, std::size_t bytes);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "compaction/edit.h"
 #include "engine/limits.h"
 #include "record/batch_view.h"
 
@@ -21,6 +22,13 @@ std::unexpected<Error> missing(const Error& not_found) {
   return fail(ErrorCode::unavailable, not_found.message + "; the object is missing from the store");
 }
 
+void append_closing_batch(const Reader::Range& range, LeaderEpoch epoch, BytesChain& out) {
+  if (range.from >= range.before) return;
+  Buffer closing = compaction::closing_batch({Offset(range.before.value - 1), epoch});
+  if (range.first_batch_always || closing.size() <= range.bytes_max)
+    out.append(SharedBytes(std::move(closing)));
+}
+
 }  // namespace
 
 bool append_batches(const BytesChain& region, const Reader::Range& range, BytesChain& out) {
@@ -36,8 +44,9 @@ bool append_batches(const BytesChain& region, const Reader::Range& range, BytesC
       std::size_t size = (*next)->size();
       bool fits = out.size() + (end - first) + size <= range.bytes_max;
       bool is_first = out.empty() && !any;
-      if ((*next)->base_offset() >= range.before ||
-          (!fits && !(is_first && range.first_batch_always))) {
+      const bool beyond = (*next)->base_offset() >= range.before;
+      if (beyond && is_first) append_closing_batch(range, (*next)->leader_epoch(), out);
+      if (beyond || (!fits && !(is_first && range.first_batch_always))) {
         more = false;
         break;
       }

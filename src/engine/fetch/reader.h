@@ -52,6 +52,8 @@ class Reader {
   /// Reads whole batches, beginning with the one that holds `from`. The result is empty at the end
   /// of the partition, and if there is no memory to load them.
   rt::Task<Result<BytesChain>> read(Range range, Reading& reading);
+  /// Returns the spans that a read would walk through now.
+  std::vector<state::SpanInfo> spans_of(const Range& range) const;
   /// Returns the stamped region of one span. Waits for memory. Fails with `unavailable` if none
   /// comes, or if the object is gone; the state then shows what has replaced it, if anything has.
   rt::Task<Result<BytesChain>> region(api::PartitionRef at, state::SpanInfo span);
@@ -69,7 +71,6 @@ class Reader {
  private:
   struct Plan;
 
-  std::vector<state::SpanInfo> spans_of(const Range& range) const;
   void plan(const std::vector<Range>& ranges, Plan& plan);
   rt::Task<void> warm_one(api::PartitionRef at, state::SpanInfo span, Cache::Room room,
                           Reading& reading);
@@ -86,7 +87,8 @@ class Reader {
 
 /// Appends to `out` the whole batches of `region` that reach `from` or beyond and begin before
 /// `before`, as long as `out` stays within `bytes_max` (the first batch always, if asked). False
-/// once nothing more may follow.
+/// once nothing more may follow. Where a rewrite has left no batch from `from` up to `before`, an
+/// empty one takes the reader there.
 bool append_batches(const BytesChain& region, const Reader::Range& range, BytesChain& out);
 
 }  // namespace weir::engine

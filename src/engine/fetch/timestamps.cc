@@ -18,8 +18,8 @@ using Match = std::optional<record::TimestampMatch>;
 constexpr std::size_t kRecordsBytesFirst = 1u << 20;
 /// The output grows by doubling, and the decompressor has a window.
 constexpr std::size_t kCopiesWhileDecompressing = 3;
-/// A search for the greatest timestamp reads at most this many spans, then answers with the best
-/// that it has seen.
+/// A search for the greatest timestamp reads at most this many spans with records, then answers
+/// with the best that it has seen.
 constexpr int kSpansSearchedMax = 32;
 /// A request searches as many partitions side by side as catch-up readers have room for regions of
 /// this size, and leaves half of the loads to fetches.
@@ -78,15 +78,27 @@ std::optional<state::SpanInfo> next_promising(const state::State& state, api::Pa
                                               const api::TimestampAnswer& best) {
   std::optional<state::SpanInfo> found;
   auto to_beat = rank(best.timestamp_ms, best.offset);
-  state.visit_spans(at, Offset(0), [&](const state::SpanInfo& span) {
+  // Markers repeat the greatest timestamp, so the next span often promises as much as the last.
+  const auto is_unbeatable = [&] {
+    return found && found->max_timestamp_ms == searched.max_timestamp_ms;
+  };
+  const auto consider = [&](const state::SpanInfo& span) {
     const auto promise = rank(span.max_timestamp_ms, span.base);
     if (promise > to_beat && promise < rank(searched.max_timestamp_ms, searched.base)) {
       to_beat = promise;
       found = span;
     }
-    return true;
-  });
+    return !is_unbeatable();
+  };
+  state.visit_spans(at, searched.base, consider);
+  if (!is_unbeatable()) state.visit_spans(at, Offset(0), consider);
   return found;
+}
+
+bool is_lone_marker(const state::SpanInfo& span, const BytesChain& region) {
+  if (span.records != 1 || region.empty()) return false;
+  const auto batch = record::BatchView::front_of(region.parts().front().view());
+  return batch && batch->control();
 }
 
 rt::Task<api::TimestampAnswer> find_timestamp(SearchParts parts, api::TimestampQuery query,
@@ -96,7 +108,7 @@ rt::Task<api::TimestampAnswer> find_timestamp(SearchParts parts, api::TimestampQ
   std::int64_t target = query.timestamp_ms;
   Offset from{-1};
   std::optional<state::SpanInfo> searched;
-  for (int spans = 1;; ++spans) {
+  for (int spans = 0;;) {
     // The state may change while a region is read, so each step looks it up again.
     const state::State& state = parts.follower.state();
     std::optional<api::PartitionInfo> info = state.partition(query.at);
@@ -138,7 +150,10 @@ rt::Task<api::TimestampAnswer> find_timestamp(SearchParts parts, api::TimestampQ
       answer.timestamp_ms = (*match)->timestamp.value;
       if (!max || answer.timestamp_ms >= span->max_timestamp_ms) co_return answer;
     }
-    if (max && spans == kSpansSearchedMax) co_return answer;
+    if (is_lone_marker(*span, *region))
+      co_await rt::yield(parts.loop);
+    else if (max && ++spans == kSpansSearchedMax)
+      co_return answer;
     searched = span;
     from = Offset(span->base.value + span->records);
     if (!max && from >= info->end) co_return answer;

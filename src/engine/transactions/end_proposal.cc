@@ -4,36 +4,27 @@
 #include <vector>
 
 #include "base/narrow.h"
-#include "record/marker.h"
+#include "engine/segment/marker_region.h"
 
 namespace weir::engine {
 
 namespace {
 
-record::Marker marker_of(const Ending& ending) {
-  // Only the first protocol keeps its epoch. The new one fences the old one for every reader.
-  const int raise = ending.by == state::EndedBy::first_protocol ? 0 : 1;
-  return {.type = ending.outcome == api::TransactionState::committed ? record::MarkerType::commit
-                                                                     : record::MarkerType::abort,
-          .producer_id = ending.pair.id,
-          .producer_epoch = ProducerEpoch(narrow<std::int16_t>(ending.pair.epoch.value + raise))};
-}
-
 /// Appends the markers to `bytes`, and returns their spans.
-std::vector<state::NewSpan> write_markers(const state::State& state, const Ending& ending,
+std::vector<state::NewSpan> write_markers(const state::State& state,
+                                          const state::command::EndTransaction& command,
                                           WallMillis now, std::vector<std::byte>& bytes) {
   std::vector<state::NewSpan> spans;
-  record::Marker marker = marker_of(ending);
-  for (const api::OpenPartition& open : state.open_partitions(ending.pair.id)) {
+  for (const api::OpenPartition& open : state.open_partitions(ProducerId(command.producer_id))) {
     const std::int64_t youngest = state.partition(open.at).value().max_timestamp_ms;
-    marker.timestamp = youngest < 0 ? now : std::min(now, WallMillis(youngest));
-    const SharedBytes batch = record::build_marker(marker);
+    const WallMillis timestamp = youngest < 0 ? now : std::min(now, WallMillis(youngest));
+    const SharedBytes batch = marker_of(command, timestamp);
     bytes.insert(bytes.end(), batch.view().begin(), batch.view().end());
     spans.push_back({.at = open.at,
                      .bytes = narrow<std::uint32_t>(batch.size()),
                      .records = 1,
                      .batches = 1,
-                     .max_timestamp_ms = marker.timestamp.value});
+                     .max_timestamp_ms = timestamp.value});
   }
   return spans;
 }
@@ -54,7 +45,7 @@ Proposal end_proposal(const state::State& state, const Ending& ending, WallMilli
   if (id != nullptr) command.guard_began = narrow<std::int64_t>(id->began.value);
   if (id != nullptr && id->current == ending.pair) {
     std::vector<std::byte> bytes;
-    const std::vector<state::NewSpan> spans = write_markers(state, ending, now, bytes);
+    const std::vector<state::NewSpan> spans = write_markers(state, command, now, bytes);
     if (!spans.empty()) {
       command.columns = state::encode_spans(spans);
       proposal.inline_data.append(SharedBytes::copy_of(bytes));

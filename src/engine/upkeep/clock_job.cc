@@ -4,6 +4,7 @@
 
 #include "state/commands/advance_clock.h"
 #include "state/commands/append_spans.h"
+#include "state/commands/end_transaction.h"
 #include "state/limits.h"
 
 namespace weir::engine {
@@ -24,7 +25,8 @@ Duration ClockJob::period() const {
 void ClockJob::on_folded(const state::EntryView& entry) {
   for (const state::CommandGroup& group : entry.groups)
     for (const state::EncodedCommand& command : group.commands)
-      records_arrived_ |= command.type == state::command::AppendSpans::kType;
+      records_arrived_ |= command.type == state::command::AppendSpans::kType ||
+                          command.type == state::command::EndTransaction::kType;
 }
 
 rt::Task<Result<bool>> ClockJob::run_once() {
