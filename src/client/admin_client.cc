@@ -202,8 +202,9 @@ rt::Task<Result<void>> AdminClient::alter_configs(ConfigTarget target,
 
 rt::Task<Result<std::vector<Feature>>> AdminClient::describe_features(Target broker,
                                                                       MonoTime deadline) {
-  // The first version with features; later ones ask for more than we need.
-  constexpr std::int16_t kFeaturesVersion = 3;
+  // Before this version Apache Kafka hides the features that can be off. Later ones ask for more
+  // than we need.
+  constexpr std::int16_t kFeaturesVersion = 4;
   wire::ApiVersionsRequest request;
   request.client_software_name = "weir";
   request.client_software_version = version();

@@ -21,6 +21,7 @@
 #include "client/groups_for_test.h"
 #include "client/kafka_error.h"
 #include "client/partition_for_test.h"
+#include "client/transactions_for_test.h"
 #include "record/batch_view.h"
 #include "rt/scope.h"
 #include "rt/sim/node.h"
@@ -54,6 +55,7 @@ class TestBroker {
 
   std::map<std::string, Topic> topics;
   TestGroups groups;
+  TestTransactions transactions;
   /// These error codes are answered to the next produces instead of executing them.
   std::deque<std::int16_t> refuse_produce;
   /// This many produces are executed, then the connection is closed without an answer.
@@ -65,7 +67,7 @@ class TestBroker {
   std::size_t produces = 0;
   std::size_t connections = 0;
   /// Answers to ApiVersions are "unsupported version" above this.
-  std::int16_t api_versions_max = 3;
+  std::int16_t api_versions_max = 4;
 
  private:
   struct Call {
@@ -126,7 +128,6 @@ class TestBroker {
       case 18: return api_versions(call);
       case 19: return answer<wire::CreateTopicsRequest>(call, &TestBroker::create_topics);
       case 20: return answer<wire::DeleteTopicsRequest>(call, &TestBroker::delete_topics);
-      case 22: return answer<wire::InitProducerIdRequest>(call, &TestBroker::init_producer);
       case 32: return answer<wire::DescribeConfigsRequest>(call, &TestBroker::describe_configs);
       case 37: return answer<wire::CreatePartitionsRequest>(call, &TestBroker::grow);
       case 60: return answer<wire::DescribeClusterRequest>(call, &TestBroker::describe_cluster);
@@ -134,6 +135,9 @@ class TestBroker {
       default:
         if (auto served = groups.serve(call.start.api->key,
                                        [&](auto handle) { return answer(call, handle, groups); }))
+          return served;
+        if (auto served = transactions.serve(
+                call.start, [&](auto handle) { return answer(call, handle, transactions); }))
           return served;
         ADD_FAILURE() << "unexpected API " << call.start.api->name;
         return std::nullopt;
@@ -177,6 +181,7 @@ class TestBroker {
     for (const wire::ApiInfo& api : wire::api_table())
       if (api.key != wire::DescribeLogDirsRequest::kApiKey)
         response.api_keys.push_back({api.key, api.version_min, api.version_max});
+    transactions.announce(response);
     return encode_answer(call, response, call.version());
   }
 
@@ -217,13 +222,6 @@ class TestBroker {
     return response;
   }
 
-  wire::InitProducerIdResponse init_producer(const wire::InitProducerIdRequest& request) {
-    EXPECT_FALSE(request.transactional_id) << "\"\" is an id, too";
-    wire::InitProducerIdResponse response;
-    response.producer_id = ++producer_ids_;
-    return response;
-  }
-
   Partition* find(const std::string& topic, std::int32_t index) {
     auto found = topics.find(topic);
     if (found == topics.end() || index < 0) return nullptr;
@@ -235,6 +233,7 @@ class TestBroker {
     wire::ProduceRequest request;
     EXPECT_TRUE(decode(request, call.reader, call.version()));
     ++produces;
+    if (request.transactional_id) transactions.hear("produce v" + std::to_string(call.version()));
     wire::ProduceResponse response;
     for (const auto& topic : request.topic_data) {
       auto& item = response.responses.emplace_back();
@@ -391,7 +390,6 @@ class TestBroker {
   std::string host_;
   std::unique_ptr<rt::Listener> listener_;
   std::list<std::unique_ptr<rt::Stream>> streams_;
-  std::int64_t producer_ids_ = 0;
   rt::Scope scope_;
 };
 

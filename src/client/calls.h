@@ -7,6 +7,7 @@
 #include "base/result.h"
 #include "serial/reader.h"
 #include "serial/writer.h"
+#include "wire/add_partitions_to_txn.h"
 #include "wire/alter_client_quotas.h"
 #include "wire/alter_user_scram_credentials.h"
 #include "wire/api_versions.h"
@@ -24,7 +25,10 @@
 #include "wire/describe_configs.h"
 #include "wire/describe_groups.h"
 #include "wire/describe_log_dirs.h"
+#include "wire/describe_producers.h"
+#include "wire/describe_transactions.h"
 #include "wire/describe_user_scram_credentials.h"
+#include "wire/end_txn.h"
 #include "wire/fetch.h"
 #include "wire/find_coordinator.h"
 #include "wire/headers.h"
@@ -35,6 +39,7 @@
 #include "wire/leave_group.h"
 #include "wire/list_groups.h"
 #include "wire/list_offsets.h"
+#include "wire/list_transactions.h"
 #include "wire/manage_rights.h"
 #include "wire/metadata.h"
 #include "wire/offset_commit.h"
@@ -55,6 +60,7 @@ struct CallTraits;
   struct CallTraits<wire::name##Request> { \
     using Response = wire::name##Response; \
   }
+WEIR_CLIENT_CALL(AddPartitionsToTxn);
 WEIR_CLIENT_CALL(AlterClientQuotas);
 WEIR_CLIENT_CALL(AlterUserScramCredentials);
 WEIR_CLIENT_CALL(ApiVersions);
@@ -72,7 +78,10 @@ WEIR_CLIENT_CALL(DescribeCluster);
 WEIR_CLIENT_CALL(DescribeConfigs);
 WEIR_CLIENT_CALL(DescribeGroups);
 WEIR_CLIENT_CALL(DescribeLogDirs);
+WEIR_CLIENT_CALL(DescribeProducers);
+WEIR_CLIENT_CALL(DescribeTransactions);
 WEIR_CLIENT_CALL(DescribeUserScramCredentials);
+WEIR_CLIENT_CALL(EndTxn);
 WEIR_CLIENT_CALL(Fetch);
 WEIR_CLIENT_CALL(FindCoordinator);
 WEIR_CLIENT_CALL(Heartbeat);
@@ -82,6 +91,7 @@ WEIR_CLIENT_CALL(JoinGroup);
 WEIR_CLIENT_CALL(LeaveGroup);
 WEIR_CLIENT_CALL(ListGroups);
 WEIR_CLIENT_CALL(ListOffsets);
+WEIR_CLIENT_CALL(ListTransactions);
 WEIR_CLIENT_CALL(ManageRights);
 WEIR_CLIENT_CALL(Metadata);
 WEIR_CLIENT_CALL(OffsetCommit);

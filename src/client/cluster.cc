@@ -232,8 +232,8 @@ rt::Task<Result<std::vector<TopicMetadata>>> Cluster::topics(MonoTime deadline) 
   }
 }
 
-rt::Task<bool> Cluster::pause(int attempt, MonoTime deadline) {
-  Duration longest = kRetryPauseMin * (1 << std::min(attempt, 10));
+rt::Task<bool> Cluster::pause(int attempt, MonoTime deadline, Duration first) {
+  Duration longest = first * (1 << std::min(attempt, 10));
   if (longest > kRetryPauseMax) longest = kRetryPauseMax;
   // Between half and all of it, so that clients that failed together do not return together.
   Duration half = longest / 2;

@@ -64,6 +64,7 @@ class Cluster {
   Cluster(rt::Loop& loop, rt::Network& network, rt::Random& random, ClusterOptions options);
 
   rt::Loop& loop() { return loop_; }
+  const ClusterOptions& options() const { return options_; }
   const std::vector<rt::Endpoint>& bootstrap() const { return options_.bootstrap; }
   /// Returns what it takes to open a connection like the cluster's own, under that client id.
   Caller caller(std::string client_id) {
@@ -105,7 +106,7 @@ class Cluster {
 
   /// Waits before attempt number `attempt` + 1; false when the deadline would pass or the cluster
   /// was shut.
-  rt::Task<bool> pause(int attempt, MonoTime deadline);
+  rt::Task<bool> pause(int attempt, MonoTime deadline, Duration first = kRetryPauseMin);
 
   /// The time-out to write into a request: less than what is left of an attempt, so that a broker
   /// that fails can still say why.

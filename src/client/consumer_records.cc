@@ -1,4 +1,5 @@
 // Walking the records of what a Consumer fetched.
+#include <algorithm>
 #include <set>
 
 #include "client/consumer.h"
@@ -15,18 +16,14 @@ std::unexpected<Error> corrupt(const Fetched& fetched, Offset offset, std::strin
 /// Which producers' transactional records are aborted at the present place.
 class AbortFilter {
  public:
-  explicit AbortFilter(const Fetched& fetched)
-      : left_(fetched.aborted.begin(), fetched.aborted.end()) {}
+  explicit AbortFilter(const Fetched& fetched) : left_(fetched.aborted) {
+    std::ranges::sort(left_, std::greater(), &Aborted::second);
+  }
 
+  /// Must see every batch, in order.
   bool drops(const record::BatchView& batch) {
-    for (auto item = left_.begin(); item != left_.end();) {
-      if (item->second > batch.last_offset()) {
-        ++item;
-        continue;
-      }
-      aborting_.insert(item->first);
-      item = left_.erase(item);
-    }
+    for (; !left_.empty() && left_.back().second <= batch.last_offset(); left_.pop_back())
+      aborting_.insert(left_.back().first);
     if (batch.control()) {
       // The marker that ends the transaction.
       aborting_.erase(batch.producer_id());
@@ -36,7 +33,10 @@ class AbortFilter {
   }
 
  private:
-  std::multiset<std::pair<ProducerId, Offset>> left_;
+  using Aborted = std::pair<ProducerId, Offset>;
+
+  /// The transactions that have not begun yet, with the next one last.
+  std::vector<Aborted> left_;
   std::set<ProducerId> aborting_;
 };
 
@@ -53,10 +53,11 @@ Result<void> for_each_record(const Fetched& fetched,
     if (!batch) return corrupt(fetched, fetched.from, record::describe(batch.error()));
     if (!*batch) return {};
     const record::BatchView& view = **batch;
+    const bool dropped = aborted.drops(view);
     if (view.last_offset() < fetched.from) continue;
     if (!view.checksum_ok())
       return corrupt(fetched, view.base_offset(), "the checksum does not match");
-    if (aborted.drops(view)) continue;
+    if (dropped) continue;
     record::Checked<record::RecordReader> reader = record::RecordReader::open(view);
     if (!reader) return corrupt(fetched, view.base_offset(), record::describe(reader.error()));
     for (;;) {

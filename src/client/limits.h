@@ -33,12 +33,15 @@ inline constexpr std::size_t kConnectionsMax = 256;
 /// The pause before a retry doubles from the first to the last of these.
 inline constexpr Duration kRetryPauseMin = 50ms;
 inline constexpr Duration kRetryPauseMax = 1s;
+/// The first pause is shorter while Apache Kafka writes the markers of the last transaction.
+inline constexpr Duration kBusyPauseMin = 1ms;
 
 inline constexpr std::size_t kProduceBatchBytesDefault = 256u << 10;
 inline constexpr Duration kProduceLingerDefault = 5ms;
 inline constexpr std::size_t kProduceBufferBytesMax = 32u << 20;
 inline constexpr std::size_t kProduceInFlightMax = 5;
 inline constexpr Duration kDeliveryTimeoutDefault = 120s;
+inline constexpr Duration kTransactionTimeoutDefault = 60s;
 
 inline constexpr Duration kGroupSessionTimeoutDefault = 45s;
 inline constexpr Duration kGroupRebalanceTimeoutDefault = 60s;
@@ -50,5 +53,6 @@ inline constexpr Duration kFetchWaitDefault = 500ms;
 /// Questions about more partitions go into several requests.
 inline constexpr std::size_t kPartitionsPerRequestMax = 10'000;
 inline constexpr std::ptrdiff_t kAclsPerRequestMax = 1'000;
+inline constexpr std::size_t kTransactionalIdsPerRequestMax = 100;
 
 }  // namespace weir::client

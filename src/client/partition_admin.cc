@@ -9,8 +9,8 @@
 namespace weir::client {
 namespace {
 
-// Each of the three APIs sends at most one number for a partition and gets one back. `add` and
-// `take` are all that they differ in.
+// Each of the APIs sends at most one number for a partition. `add` and `take` are all that they
+// differ in.
 
 void add(wire::ListOffsetsRequest& request, const TopicPartition& at, std::int64_t time) {
   if (request.topics.empty() || request.topics.back().name != at.topic)
@@ -30,6 +30,12 @@ void add(wire::DescribeLogDirsRequest& request, const TopicPartition& at, std::i
   if (request.topics->empty() || request.topics->back().topic != at.topic)
     request.topics->emplace_back().topic = at.topic;
   request.topics->back().partitions.push_back(at.partition.value);
+}
+
+void add(wire::DescribeProducersRequest& request, const TopicPartition& at, std::int64_t) {
+  if (request.topics.empty() || request.topics.back().name != at.topic)
+    request.topics.emplace_back().name = at.topic;
+  request.topics.back().partition_indexes.push_back(at.partition.value);
 }
 
 template <class Response, class Row>
@@ -64,6 +70,21 @@ Result<void> take(const wire::DescribeLogDirsResponse& answer, PartitionNumbers&
   return {};
 }
 
+Result<void> take(const wire::DescribeProducersResponse& answer, OpenWrites& out) {
+  for (const auto& topic : answer.topics)
+    for (const auto& row : topic.partitions) {
+      if (is(row.error_code, KafkaError::unknown_topic_or_partition)) continue;
+      if (row.error_code != 0)
+        return with_context(to_error(row.error_code, row.error_message),
+                            topic.name + " partition " + std::to_string(row.partition_index));
+      const TopicPartition at{topic.name, PartitionIndex(row.partition_index)};
+      for (const auto& producer : row.active_producers)
+        if (producer.current_txn_start_offset >= 0)
+          out[{at, ProducerId(producer.producer_id)}] = Offset(producer.current_txn_start_offset);
+    }
+  return {};
+}
+
 /// For each leader, what goes into each of its requests.
 using Shares = std::map<NodeId, std::vector<PartitionNumbers>>;
 
@@ -88,12 +109,12 @@ rt::Task<Result<Shares>> share_out(Cluster& cluster, const PartitionNumbers& ask
   co_return shares;
 }
 
-template <class Request>
-rt::Task<Result<PartitionNumbers>> ask_once(Cluster& cluster, const Request& blank,
-                                            const PartitionNumbers& asked, MonoTime deadline) {
+template <class Out, class Request>
+rt::Task<Result<Out>> ask_once(Cluster& cluster, const Request& blank,
+                               const PartitionNumbers& asked, MonoTime deadline) {
   Result<Shares> shares = co_await share_out(cluster, asked, deadline);
   if (!shares) co_return std::unexpected(shares.error());
-  PartitionNumbers out;
+  Out out;
   for (const auto& [leader, share] : *shares)
     for (const PartitionNumbers& part : share) {
       Request request = blank;
@@ -106,11 +127,11 @@ rt::Task<Result<PartitionNumbers>> ask_once(Cluster& cluster, const Request& bla
   co_return out;
 }
 
-template <class Request>
-rt::Task<Result<PartitionNumbers>> ask(Cluster& cluster, Request blank, PartitionNumbers asked,
-                                       MonoTime deadline) {
+template <class Out = PartitionNumbers, class Request>
+rt::Task<Result<Out>> ask(Cluster& cluster, Request blank, PartitionNumbers asked,
+                          MonoTime deadline) {
   for (int attempt = 0;; ++attempt) {
-    Result<PartitionNumbers> out = co_await ask_once(cluster, blank, asked, deadline);
+    Result<Out> out = co_await ask_once<Out>(cluster, blank, asked, deadline);
     if (out || !is_retriable(out.error())) co_return out;
     for (const auto& [at, number] : asked) cluster.forget(at.topic);
     if (!co_await cluster.pause(attempt, deadline)) co_return out;
@@ -155,6 +176,12 @@ rt::Task<Result<PartitionNumbers>> partition_bytes(Cluster& cluster,
                                                    std::vector<TopicPartition> partitions,
                                                    MonoTime deadline) {
   return ask(cluster, wire::DescribeLogDirsRequest(), each_with(partitions, 0), deadline);
+}
+
+rt::Task<Result<OpenWrites>> open_writes(Cluster& cluster, std::vector<TopicPartition> partitions,
+                                         MonoTime deadline) {
+  return ask<OpenWrites>(cluster, wire::DescribeProducersRequest(), each_with(partitions, 0),
+                         deadline);
 }
 
 rt::Task<Result<PartitionNumbers>> delete_records(Cluster& cluster, PartitionNumbers before,

@@ -37,6 +37,11 @@ rt::Task<Result<PartitionNumbers>> partition_bytes(Cluster& cluster,
                                                    std::vector<TopicPartition> partitions,
                                                    MonoTime deadline);
 
+/// Maps a partition and a producer to the first offset that its open transaction has there.
+using OpenWrites = std::map<std::pair<TopicPartition, ProducerId>, Offset>;
+rt::Task<Result<OpenWrites>> open_writes(Cluster& cluster, std::vector<TopicPartition> partitions,
+                                         MonoTime deadline);
+
 /// Deletes the records before the given offsets, and gives the new starts. After an error some
 /// partitions may have been done.
 rt::Task<Result<PartitionNumbers>> delete_records(Cluster& cluster, PartitionNumbers before,

@@ -17,8 +17,8 @@ namespace weir::client {
 struct TestPartition {
   std::vector<SharedBytes> batches;
   std::int64_t end = 0;
-  /// Producer id -> next sequence.
-  std::map<std::int64_t, std::int32_t> next_sequence;
+  /// The next sequence of each producer id and epoch.
+  std::map<std::pair<ProducerId, ProducerEpoch>, std::int32_t> next_sequence;
 
   /// Appends a batch and returns Kafka's error code. On success that is 0, and `base_offset` is
   /// set.
@@ -30,7 +30,7 @@ struct TestPartition {
     EXPECT_TRUE(batch->checksum_ok());
     EXPECT_EQ(batch->size(), copy.size()) << "exactly one batch";
     if (batch->has_producer()) {
-      std::int32_t& next = next_sequence[batch->producer_id().value];
+      std::int32_t& next = next_sequence[{batch->producer_id(), batch->producer_epoch()}];
       if (batch->base_sequence() < next) return wire::code(KafkaError::duplicate_sequence_number);
       if (batch->base_sequence() > next)
         return wire::code(KafkaError::out_of_order_sequence_number);

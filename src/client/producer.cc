@@ -1,5 +1,7 @@
 #include "client/producer.h"
 
+#include <algorithm>
+
 #include "base/narrow.h"
 #include "client/kafka_error.h"
 #include "client/producer_state.h"
@@ -42,11 +44,16 @@ Producer::Producer(Cluster& cluster, rt::Random& random, ProducerOptions options
     : cluster_(cluster),
       loop_(cluster.loop()),
       random_(random),
-      options_(options),
+      options_(std::move(options)),
       listener_(listener),
       changed_(loop_),
       scope_(loop_) {
   if (options_.acks != -1) options_.idempotent = false;
+  if (options_.transactions) {
+    ENSURE(options_.idempotent);
+    transactor_.emplace(cluster, *options_.transactions);
+  }
+  options_.in_flight_max = std::clamp<std::size_t>(options_.in_flight_max, 1, kProduceInFlightMax);
   // Half leaves room for the batch's header, and for a codec that makes it longer.
   options_.batch_bytes_max = std::min(options_.batch_bytes_max, options_.message_bytes_max / 2);
 }
@@ -56,7 +63,7 @@ Producer::~Producer() = default;
 std::size_t Producer::in_flight_max(const Partition& partition) const {
   // Without sequences the broker cannot notice that a retried batch comes after its successor.
   // Nor need it notice before it has taken a first one: it may accept any sequence then.
-  return options_.idempotent && partition.has_delivered ? kProduceInFlightMax : 1;
+  return options_.idempotent && partition.has_delivered ? options_.in_flight_max : 1;
 }
 
 PartitionIndex Producer::choose_partition(const std::string& topic, const OutgoingRecord& record,
@@ -94,16 +101,20 @@ rt::Task<Result<Producer::Partition*>> Producer::partition_for(const std::string
   co_return partition.get();
 }
 
-rt::Task<Result<void>> Producer::ensure_producer_id() {
+rt::Task<Result<void>> Producer::init() {
   MonoTime deadline = loop_.now() + options_.delivery_timeout;
-  for (int attempt = 0; options_.idempotent && producer_id_.value < 0; ++attempt) {
+  if (transactor_ && pair_.id.value < 0) {
+    WEIR_CO_TRY(co_await transactor_->init(deadline));
+    pair_ = transactor_->pair();
+    co_return Result<void>();
+  }
+  for (int attempt = 0; options_.idempotent && pair_.id.value < 0; ++attempt) {
     wire::InitProducerIdRequest request;
     request.transactional_id.reset();
     Result<wire::InitProducerIdResponse> answer = co_await cluster_.call(
         std::nullopt, request, {.deadline = std::min(deadline, loop_.now() + kRequestTimeout)});
     if (answer && answer->error_code == 0) {
-      producer_id_ = ProducerId(answer->producer_id);
-      producer_epoch_ = ProducerEpoch(answer->producer_epoch);
+      pair_ = {ProducerId(answer->producer_id), ProducerEpoch(answer->producer_epoch)};
       break;
     }
     Error error = answer ? to_error(answer->error_code) : answer.error();
@@ -139,7 +150,7 @@ Result<void> Producer::check(const OutgoingRecord& record) const {
 rt::Task<Result<void>> Producer::send(std::string topic, OutgoingRecord record) {
   WEIR_CO_TRY(check(record));
   std::size_t size = size_of(record);
-  WEIR_CO_TRY(co_await ensure_producer_id());
+  WEIR_CO_TRY(co_await init());
   Result<Partition*> partition = co_await partition_for(topic, record);
   if (!partition) co_return std::unexpected(partition.error());
   // Deliveries, which have deadlines, make room.
@@ -148,6 +159,8 @@ rt::Task<Result<void>> Producer::send(std::string topic, OutgoingRecord record) 
     co_await changed_.wait();
   }
   if (closing_) co_return fail(ErrorCode::cancelled, "the producer was closed");
+  if (lost_batch_) co_return std::unexpected(*lost_batch_);
+  if (is_ending_) co_return fail(ErrorCode::precondition, "the last transaction has not ended");
   if ((*partition)->ended) co_return std::unexpected(*(*partition)->ended);
   append(**partition, record);
   co_return Result<void>();
@@ -160,9 +173,11 @@ void Producer::append(Partition& partition, const OutgoingRecord& record) {
   if (!partition.filling) {
     partition.filling = std::make_unique<record::BatchBuilder>(record::BatchOptions{
         .codec = options_.codec,
-        .producer_id = producer_id_,
-        .producer_epoch = producer_epoch_,
-        .base_sequence = options_.idempotent ? partition.next_sequence : record::no_sequence});
+        .producer_id = pair_.id,
+        .producer_epoch = pair_.epoch,
+        .base_sequence = options_.idempotent ? partition.next_sequence : record::no_sequence,
+        .transactional = transactor_.has_value()});
+    if (transactor_) transactor_->want({partition.topic, partition.index});
     partition.filling_bytes = 0;
     partition.filling_first_tag = record.tag;
     partition.linger_until = loop_.now() + options_.linger;

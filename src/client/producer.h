@@ -5,10 +5,13 @@
 // waits until nothing of it is under way and goes on from there, so retries neither reorder nor
 // duplicate. A batch that fails for good ends its partition: what follows it is failed too.
 //
+// With a transactional id, a transaction begins with the first record and ends with a commit or an
+// abort. Nothing may be sent while one of these runs.
+//
 // Memory is bounded: `send` waits while too much is buffered. Lives on the cluster's loop; `close`
 // must have ended before it is destroyed.
 //
-// Tests: client_test.cc.
+// Tests: client_test.cc, transactions_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +25,7 @@
 #include <vector>
 
 #include "client/cluster.h"
+#include "client/transactor.h"
 #include "record/builder.h"
 
 namespace weir::client {
@@ -41,6 +45,10 @@ struct ProducerOptions {
   /// compacted. A record that breaks these is refused alone, before it can end its partition.
   std::size_t message_bytes_max = SIZE_MAX;
   bool keys_required = false;
+  /// The limit of unanswered batches in one partition. It counts up to kProduceInFlightMax.
+  std::size_t in_flight_max = kProduceInFlightMax;
+  /// Transactions need an idempotent producer.
+  std::optional<TransactionOptions> transactions = {};
 };
 
 struct OutgoingRecord {
@@ -67,6 +75,8 @@ class DeliveryListener {
     /// longer knows.
     Offset base_offset{-1};
     std::int32_t records = 0;
+    /// The size of the batch on the wire.
+    std::size_t bytes = 0;
     /// Why the batch failed; null on success.
     const Error* error = nullptr;
   };
@@ -80,6 +90,9 @@ class Producer {
            DeliveryListener* listener = nullptr);
   ~Producer();
 
+  /// Gets a producer id, which the first `send` does otherwise. With a transactional id this fences
+  /// older producers. Errors: those of Transactor::init.
+  rt::Task<Result<void>> init();
   /// Whether the options allow this record at all. Errors: too_large, invalid_argument.
   Result<void> check(const OutgoingRecord& record) const;
   /// Queues one record; waits for room. Errors: not_found (topic or partition), invalid_argument,
@@ -88,10 +101,17 @@ class Producer {
   /// Sends what lingers and waits until all is delivered or failed. Returns the first failure, if
   /// any.
   rt::Task<Result<void>> flush();
+  /// Flushes, and commits the transaction. If a batch has failed, only an abort can follow. After
+  /// other errors (see Transactor::end) nothing can be sent until a commit or an abort succeeds.
+  rt::Task<Result<void>> commit_transaction();
+  /// Flushes, and aborts the transaction. Partitions that a failure had ended take records again.
+  rt::Task<Result<void>> abort_transaction();
   /// Ends without waiting for deliveries: what is not delivered fails with `cancelled`. Requests
   /// that are under way are waited for; `Cluster::shut` before ends them at once.
   rt::Task<void> close();
 
+  /// Returns null without a transactional id.
+  const Transactor* transactor() const { return transactor_ ? &*transactor_ : nullptr; }
   std::uint64_t records_delivered() const { return records_delivered_; }
   std::uint64_t records_failed() const { return records_failed_; }
   /// The lowest tag of a record that failed. After a flush all below it are delivered.
@@ -105,13 +125,14 @@ class Producer {
                                              const OutgoingRecord& record);
   PartitionIndex choose_partition(const std::string& topic, const OutgoingRecord& record,
                                   std::size_t partitions);
-  rt::Task<Result<void>> ensure_producer_id();
+  void begin_next_transaction();
   void append(Partition& partition, const OutgoingRecord& record);
   void seal(Partition& partition);
   rt::Task<void> drive(Partition& partition);
   std::optional<MonoTime> launch(Partition& partition);
   rt::Task<void> transmit(Partition& partition, Batch& batch);
   rt::Task<Result<NodeId>> leader_of(Partition& partition, MonoTime deadline);
+  rt::Task<Result<wire::ProduceResponse>> call_produce(Partition& partition, Batch& batch);
   rt::Task<Error> attempt(Partition& partition, Batch& batch);
   rt::Task<void> recover(Partition& partition);
   void report_finished(Partition& partition);
@@ -123,8 +144,12 @@ class Producer {
   rt::Random& random_;
   ProducerOptions options_;
   DeliveryListener* listener_;
-  ProducerId producer_id_{-1};
-  ProducerEpoch producer_epoch_{-1};
+  ProducerPair pair_;
+  std::optional<Transactor> transactor_;
+  /// This failure keeps the open transaction from being committed.
+  std::optional<Error> lost_batch_;
+  /// The end of the transaction was asked for, and has not succeeded yet.
+  bool is_ending_ = false;
   std::map<std::pair<std::string, PartitionIndex>, std::unique_ptr<Partition>> partitions_;
   /// Where keyless records of a topic go until the next batch.
   std::map<std::string, PartitionIndex> sticky_;

@@ -77,32 +77,40 @@ rt::Task<Result<NodeId>> Producer::leader_of(Partition& partition, MonoTime dead
   co_return fail(ErrorCode::unavailable, "the partition has no leader");
 }
 
-/// Makes one attempt. Sets `done` on success, `again` when another attempt may help; else the error
-/// is final.
-rt::Task<Error> Producer::attempt(Partition& partition, Batch& batch) {
-  MonoTime deadline = std::min(batch.overdue, loop_.now() + kRequestTimeout);
-  Result<NodeId> leader = co_await leader_of(partition, deadline);
-  if (!leader) {
-    batch.again = is_retriable(leader.error());
-    co_return leader.error();
-  }
+rt::Task<Result<wire::ProduceResponse>> Producer::call_produce(Partition& partition, Batch& batch) {
+  // From version 13 on topics are named by id; names survive a recreated topic, as people expect.
+  constexpr std::int16_t kNamesVersionMax = 12;
+  // In a transaction, the next version means the second protocol.
+  constexpr std::int16_t kFirstProtocolVersionMax = 11;
+  const MonoTime deadline = std::min(batch.overdue, loop_.now() + kRequestTimeout);
+  CallOptions call{
+      .deadline = deadline, .version_max = kNamesVersionMax, .expects_answer = options_.acks != 0};
   wire::ProduceRequest request;
+  if (transactor_) {
+    WEIR_CO_TRY(co_await transactor_->admit({partition.topic, partition.index}, deadline));
+    request.transactional_id = transactor_->id();
+    if (transactor_->protocol() == TransactionProtocol::first)
+      call.version_max = kFirstProtocolVersionMax;
+  }
+  Result<NodeId> leader = co_await leader_of(partition, deadline);
+  if (!leader) co_return std::unexpected(leader.error());
   request.acks = options_.acks;
   request.timeout_ms = cluster_.request_timeout_ms(deadline);
   auto& item = request.topic_data.emplace_back();
   item.name = partition.topic;
   item.partition_data.push_back(
       {.index = partition.index.value, .records = BytesChain(batch.bytes)});
-  // From version 13 on topics are named by id; names survive a recreated topic, as people expect.
-  constexpr std::int16_t kNamesVersionMax = 12;
-  Result<wire::ProduceResponse> answer =
-      co_await cluster_.call(*leader, std::move(request),
-                             {.deadline = deadline,
-                              .version_max = kNamesVersionMax,
-                              .expects_answer = options_.acks != 0});
+  Result<wire::ProduceResponse> answer = co_await cluster_.call(*leader, std::move(request), call);
+  if (!answer) cluster_.forget(partition.topic);
+  co_return answer;
+}
+
+/// Makes one attempt. Sets `done` on success, `again` when another attempt may help; else the error
+/// is final.
+rt::Task<Error> Producer::attempt(Partition& partition, Batch& batch) {
+  Result<wire::ProduceResponse> answer = co_await call_produce(partition, batch);
   if (!answer) {
     batch.again = is_retriable(answer.error());
-    cluster_.forget(partition.topic);
     co_return answer.error();
   }
   if (options_.acks == 0) {
@@ -163,6 +171,7 @@ void Producer::finish(Partition& partition, Batch& batch, const std::optional<Er
       first_failure_ =
           Error{error->code, partition.topic + " partition " +
                                  std::to_string(partition.index.value) + ": " + error->message};
+    if (transactor_ && !lost_batch_) lost_batch_ = first_failure_;
     if (!partition.ended) partition.ended = *error;
     first_failed_tag_ = std::min(first_failed_tag_.value_or(UINT64_MAX), batch.first_tag);
   } else {
@@ -174,6 +183,7 @@ void Producer::finish(Partition& partition, Batch& batch, const std::optional<Er
                             .partition = partition.index,
                             .base_offset = batch.base_offset,
                             .records = batch.records,
+                            .bytes = batch.bytes.size(),
                             .error = error ? &*error : nullptr});
   changed_.notify_all();
 }

@@ -1,19 +1,21 @@
-#include "client/group_client.h"
+#include "client/coordinator.h"
+
+#include <utility>
 
 namespace weir::client {
 
-bool GroupClient::is_passing(std::int16_t code) {
+bool Coordinator::is_passing(std::int16_t code) {
   return is(code, KafkaError::coordinator_load_in_progress) ||
-         is(code, KafkaError::coordinator_not_available) || is(code, KafkaError::not_coordinator);
+         is(code, KafkaError::coordinator_not_available) || is(code, KafkaError::not_coordinator) ||
+         is(code, KafkaError::concurrent_transactions);
 }
 
-rt::Task<Result<NodeId>> GroupClient::find_coordinator(MonoTime deadline, bool& passing) {
-  constexpr std::int8_t kGroupKey = 0;
+rt::Task<Result<NodeId>> Coordinator::find_coordinator(MonoTime deadline, bool& passing) {
   // Later versions ask for many keys at once.
   constexpr std::int16_t kOneKeyVersionMax = 3;
   wire::FindCoordinatorRequest request;
-  request.key = group_;
-  request.key_type = kGroupKey;
+  request.key = key_;
+  request.key_type = std::to_underlying(kind_);
   Result<wire::FindCoordinatorResponse> answer = co_await cluster_.call(
       std::nullopt, std::move(request), {.deadline = deadline, .version_max = kOneKeyVersionMax});
   passing = answer ? traits_of(answer->error_code).retriable : is_retriable(answer.error());
@@ -30,7 +32,7 @@ rt::Task<Result<NodeId>> GroupClient::find_coordinator(MonoTime deadline, bool& 
   co_return node;
 }
 
-rt::Task<Result<NodeId>> GroupClient::coordinator(MonoTime deadline) {
+rt::Task<Result<NodeId>> Coordinator::coordinator(MonoTime deadline) {
   for (int attempt = 0; !coordinator_; ++attempt) {
     bool passing = false;
     const MonoTime limit = std::min(deadline, cluster_.loop().now() + kRequestTimeout);
