@@ -11,6 +11,7 @@ namespace weir::cli {
 
 std::vector<Command> topic_table();
 std::vector<Command> group_table();
+std::vector<Command> txn_table();
 std::vector<Command> config_table();
 std::vector<Command> broker_table();
 std::vector<Command> stream_table();

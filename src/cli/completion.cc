@@ -1,5 +1,6 @@
 // Shell completion scripts. They list the commands by their words, the options of each command, and
-// the values of options that have a fixed set. Topics and groups are asked from the cluster.
+// the values of options that have a fixed set. Topics, groups and transactional ids are asked from
+// the cluster.
 #include <algorithm>
 #include <functional>
 #include <set>
@@ -63,11 +64,11 @@ std::string joined(const std::set<std::string>& words) {
 constexpr std::string_view kNamesOfListing =
     R"sh( list --output text --timeout 2s 2>/dev/null | sed -En '1d; s/^([[:alnum:]._-]+)  .*/\1/p')sh";
 
-/// Returns "topic" or "group" if the command takes the names of existing ones.
+/// Returns "topic", "group" or "txn" if the command takes the names of existing ones.
 std::string_view kind_of_names(const CommandSpec& command) {
   if (command.positionals == "TOPIC") return "topic";
   const std::string_view first = words_of(command.path).front();
-  const bool listed = first == "topic" || first == "group";
+  const bool listed = first == "topic" || first == "group" || first == "txn";
   return listed && command.positionals_max > 0 && !command.path.ends_with(" create") ? first : "";
 }
 

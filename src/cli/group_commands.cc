@@ -21,20 +21,6 @@ namespace json = boost::json;
 
 std::string dash_if_empty(std::string text) { return text.empty() ? "-" : text; }
 
-/// Formats an assignment as "orders:0,1 payments:2".
-std::string assignment_text(const std::vector<client::TopicPartition>& assignment) {
-  std::map<std::string, std::string> topics;
-  for (const client::TopicPartition& at : assignment) {
-    std::string& partitions = topics[at.topic];
-    if (!partitions.empty()) partitions.push_back(',');
-    partitions.append(std::to_string(at.partition.value));
-  }
-  std::string out;
-  for (const auto& [topic, partitions] : topics)
-    out.append(out.empty() ? "" : " ").append(topic).append(":").append(partitions);
-  return dash_if_empty(out);
-}
-
 json::object member_json(const client::GroupMemberInfo& member) {
   json::array assignment;
   for (const client::TopicPartition& at : member.assignment)
@@ -64,7 +50,7 @@ Result<void> print_group(Session& session, const client::GroupDescription& group
   Table table({"  MEMBER", "INSTANCE", "CLIENT", "HOST", "PARTITIONS"});
   for (const auto& member : group.members)
     table.add({"  " + member.id, member.instance_id.value_or("-"), dash_if_empty(member.client_id),
-               dash_if_empty(member.host), assignment_text(member.assignment)});
+               dash_if_empty(member.host), dash_if_empty(partitions_text(member.assignment))});
   return session.console.out(out + (group.members.empty() ? "" : table.text()));
 }
 

@@ -10,6 +10,7 @@
 
 namespace weir::cli {
 
+/// Bytes that are no UTF-8 become U+FFFD.
 boost::json::string json_text(std::string_view value);
 /// Errors: as Console::out.
 Result<void> print_json(Session& session, const boost::json::object& object);

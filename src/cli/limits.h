@@ -16,6 +16,8 @@ inline constexpr std::size_t kOutputBufferBytes = 64u << 10;
 inline constexpr Duration kSilenceMax = 5s;
 /// The longest wait for optional details, such as the sizes of topics.
 inline constexpr Duration kExtrasWaitMax = 5s;
+/// A longer transactional id is cut short in tables, and left out of suggested commands.
+inline constexpr std::size_t kShownIdBytesMax = 120;
 /// One command creates at most this many ACLs.
 inline constexpr std::size_t kAclsPerCommandMax = 100'000;
 

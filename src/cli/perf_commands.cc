@@ -5,7 +5,9 @@
 #include "perf/connect_load.h"
 #include "perf/consumer_load.h"
 #include "perf/raw_producer.h"
+#include "perf/record_producer.h"
 #include "perf/stamp.h"
+#include "perf/transaction_load.h"
 
 namespace weir::cli {
 namespace {
@@ -48,6 +50,12 @@ rt::Task<ExitStatus> perf_produce(Session& session, rt::Network& network) {
   Result<void> opened = co_await open_links(session, links);
   if (!opened) {
     outcome = std::unexpected(opened.error());
+  } else if (options->transactions) {
+    // The links have shown that every partition is served. The producers have connections of their
+    // own.
+    co_await links.close();
+    perf::TransactionLoad load({session.cluster, network}, *options);
+    outcome = co_await load.run();
   } else if (raw) {
     perf::RawProducer producer(links, *options);
     outcome = co_await producer.run();

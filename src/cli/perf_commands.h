@@ -24,8 +24,7 @@ rt::Task<ExitStatus> perf_consume(Session& session, rt::Network& network);
 rt::Task<ExitStatus> perf_e2e(Session& session, rt::Network& network);
 rt::Task<ExitStatus> perf_connect(Session& session, rt::Network& network);
 
-/// Reads the options of `weir perf produce` and `weir perf e2e`. Errors: invalid_argument,
-/// unsupported.
+/// Reads the options of `weir perf produce` and `weir perf e2e`. Errors: invalid_argument.
 Result<perf::ProduceOptions> perf_produce_options(const Session& session);
 /// Reads --bytes and --duration; if neither is given, `fallback` is the duration. Errors:
 /// invalid_argument.

@@ -29,6 +29,36 @@ Result<perf::PayloadOptions> payload_of(const Settings& settings) {
   return payload;
 }
 
+Result<std::optional<perf::TransactionPlan>> transactions_of(const Session& session) {
+  // The number of a producer follows the prefix, within Kafka's limit for a string.
+  constexpr std::size_t kPrefixBytesMax = 32'000;
+  const Settings& settings = session.settings;
+  if (!settings.flag("transactions")) {
+    for (const char* name : {"transaction-records", "transaction-protocol", "transactional-id"})
+      if (settings.is_given(name))
+        return fail(ErrorCode::invalid_argument,
+                    settings.one(name).source + " needs --transactions");
+    return std::nullopt;
+  }
+  if (settings.text("acks") != "all")
+    return wrong(settings.one("acks"), "does not go with --transactions, which needs all");
+  if (settings.command().find("raw") && settings.flag("raw"))
+    return fail(ErrorCode::invalid_argument, "--raw does not go with --transactions");
+  perf::TransactionPlan plan{
+      .id_prefix = settings.has("transactional-id")
+                       ? settings.text("transactional-id")
+                       : "weir-perf-" + std::to_string(session.random.below(1'000'000'000)),
+      .producers = narrow<std::size_t>(settings.integer("connections")),
+      .records = narrow<std::uint64_t>(settings.integer("transaction-records"))};
+  if (plan.id_prefix.size() > kPrefixBytesMax)
+    return fail(ErrorCode::invalid_argument, "--transactional-id has more than 32,000 bytes");
+  if (settings.has("transaction-protocol"))
+    plan.protocol = settings.text("transaction-protocol") == "first"
+                        ? client::TransactionProtocol::first
+                        : client::TransactionProtocol::second;
+  return plan;
+}
+
 }  // namespace
 
 Result<perf::Amount> perf_amount(const Settings& settings, std::optional<Duration> fallback) {
@@ -49,10 +79,6 @@ Duration perf_timeout(const Settings& settings) {
 
 Result<perf::ProduceOptions> perf_produce_options(const Session& session) {
   const Settings& settings = session.settings;
-  if (settings.flag("transactions"))
-    return fail(
-        ErrorCode::invalid_argument,
-        "weir has no transactions yet, so they cannot be measured; leave --transactions out");
   perf::ProduceOptions options;
   options.topic = session.names.front();
   Result<perf::PayloadOptions> payload = payload_of(settings);
@@ -81,6 +107,9 @@ Result<perf::ProduceOptions> perf_produce_options(const Session& session) {
   if (!amount) return std::unexpected(amount.error());
   options.amount = *amount;
   options.timeout = perf_timeout(settings);
+  auto transactions = transactions_of(session);
+  if (!transactions) return std::unexpected(transactions.error());
+  options.transactions = std::move(*transactions);
   options.seed = session.random.next();
   return options;
 }

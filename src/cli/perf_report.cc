@@ -4,6 +4,7 @@
 
 #include "cli/json_line.h"
 #include "cli/perf_commands.h"
+#include "cli/table.h"
 
 namespace weir::cli {
 namespace {
@@ -43,6 +44,10 @@ boost::json::object latency_json(const perf::LatencyHistogram& latency) {
   return object;
 }
 
+const char* protocol_name(const perf::Commits& commits) {
+  return commits.protocol == client::TransactionProtocol::first ? "first" : "second";
+}
+
 Result<void> print_text(Session& session, const PerfReport& report) {
   const perf::Outcome& outcome = report.outcome;
   std::string line = std::to_string(outcome.records) + " " + std::string(report.unit) + " in " +
@@ -53,11 +58,17 @@ Result<void> print_text(Session& session, const PerfReport& report) {
             fixed(per_second(outcome.batch_bytes, outcome) / 1e6, 1) + " MB/s, " +
             std::to_string(outcome.requests) + " requests";
   line += "\n";
-  if (report.produced)
-    line += latency_text("end to end", outcome.latency) +
-            latency_text("acknowledged", report.produced->latency);
+  const perf::Outcome& sent = report.produced ? *report.produced : outcome;
+  if (sent.commits)
+    line += counted(sent.commits->latency.count(), "transaction") + " of the " +
+            protocol_name(*sent.commits) + " protocol, " +
+            fixed(per_second(sent.commits->latency.count(), sent), 0) + " a second\n";
+  if (report.produced) line += latency_text("end to end", outcome.latency);
+  if (sent.commits)
+    line +=
+        latency_text("transaction", sent.latency) + latency_text("commit", sent.commits->latency);
   else
-    line += latency_text("latency", outcome.latency);
+    line += latency_text(report.produced ? "acknowledged" : "latency", sent.latency);
   return session.console.out(line);
 }
 
@@ -78,6 +89,12 @@ Result<void> print_perf(Session& session, const PerfReport& report) {
   if (report.produced) {
     object["produced"] = report.produced->records;
     object["acknowledged_ms"] = latency_json(report.produced->latency);
+  }
+  if (const perf::Outcome& sent = report.produced ? *report.produced : outcome; sent.commits) {
+    object["transactions"] = sent.commits->latency.count();
+    object["transactions_per_second"] = per_second(sent.commits->latency.count(), sent);
+    object["protocol"] = protocol_name(*sent.commits);
+    object["commit_ms"] = latency_json(sent.commits->latency);
   }
   return print_json(session, object);
 }

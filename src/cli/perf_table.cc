@@ -80,7 +80,31 @@ constexpr OptionSpec kIdempotent = {.name = "idempotent",
                                     .kind = OptionKind::flag,
                                     .help = "Number the batches, as Kafka's producers do."};
 constexpr OptionSpec kTransactions = {
-    .name = "transactions", .kind = OptionKind::flag, .help = "Not there yet: refused."};
+    .name = "transactions",
+    .kind = OptionKind::flag,
+    .help =
+        "Send in transactions, with one producer for each of --connections. A rate and the "
+        "latency then count whole transactions, and commits are also timed alone."};
+constexpr OptionSpec kTransactionRecords = {.name = "transaction-records",
+                                            .kind = OptionKind::integer,
+                                            .value_name = "N",
+                                            .help = "Records in a transaction.",
+                                            .fallback = "10",
+                                            .least = 1,
+                                            .most = perf::kRecordsPerTransactionMax};
+constexpr OptionSpec kTransactionProtocol = {
+    .name = "transaction-protocol",
+    .kind = OptionKind::choice,
+    .value_name = "first|second",
+    .help = "The first adds partitions with a request of its own; the second (KIP-890) does not.",
+    .fallback_note = "the newest that the cluster offers",
+    .choices = "first|second"};
+constexpr OptionSpec kTransactionalId = {
+    .name = "transactional-id",
+    .value_name = "PREFIX",
+    .help = "The producers have the ids PREFIX-0, PREFIX-1 and so on.",
+    .fallback_note = "weir-perf- and a random number",
+    .least = 1};
 constexpr OptionSpec kWindow = {.name = "window",
                                 .kind = OptionKind::integer,
                                 .value_name = "N",
@@ -107,15 +131,47 @@ constexpr OptionSpec kPerRequest = {.name = "partitions-per-request",
                                     .least = 1,
                                     .most = 100'000};
 
-constexpr OptionSpec kProduceOptions[] = {
-    kPartitions, kConnections, kBytes, kDuration,   kRate,       kRecordBytes,
-    kBatchBytes, kPayload,     kKeys,  kKeyCount,   kCodec,      kAcks,
-    kLinger,     kWindow,      kRaw,   kPerRequest, kIdempotent, kTransactions};
+constexpr OptionSpec kProduceOptions[] = {kPartitions,
+                                          kConnections,
+                                          kBytes,
+                                          kDuration,
+                                          kRate,
+                                          kRecordBytes,
+                                          kBatchBytes,
+                                          kPayload,
+                                          kKeys,
+                                          kKeyCount,
+                                          kCodec,
+                                          kAcks,
+                                          kLinger,
+                                          kWindow,
+                                          kRaw,
+                                          kPerRequest,
+                                          kIdempotent,
+                                          kTransactions,
+                                          kTransactionRecords,
+                                          kTransactionProtocol,
+                                          kTransactionalId};
 constexpr OptionSpec kConsumeOptions[] = {kConnections, kBytes, kDuration};
-constexpr OptionSpec kEndToEndOptions[] = {kPartitions,   kConnections, kBytes,      kDuration,
-                                           kRequiredRate, kRecordBytes, kBatchBytes, kPayload,
-                                           kKeys,         kKeyCount,    kCodec,      kAcks,
-                                           kLinger,       kWindow,      kIdempotent, kTransactions};
+constexpr OptionSpec kEndToEndOptions[] = {kPartitions,
+                                           kConnections,
+                                           kBytes,
+                                           kDuration,
+                                           kRequiredRate,
+                                           kRecordBytes,
+                                           kBatchBytes,
+                                           kPayload,
+                                           kKeys,
+                                           kKeyCount,
+                                           kCodec,
+                                           kAcks,
+                                           kLinger,
+                                           kWindow,
+                                           kIdempotent,
+                                           kTransactions,
+                                           kTransactionRecords,
+                                           kTransactionProtocol,
+                                           kTransactionalId};
 constexpr OptionSpec kConnectOptions[] = {
     {.name = "connections",
      .kind = OptionKind::integer,
@@ -147,7 +203,8 @@ constexpr CommandSpec kProduce = with_one(
                     "room to send it.",
      .options = kProduceOptions,
      .examples = "weir perf produce load --partitions 16 --raw --bytes 1GiB\n"
-                 "weir perf produce load --partitions 16 --rate 10MB --linger 5ms"});
+                 "weir perf produce load --partitions 16 --rate 10MB --linger 5ms\n"
+                 "weir perf produce load --partitions 16 --transactions --connections 16"});
 constexpr CommandSpec kConsume =
     with_one("TOPIC", {.path = "perf consume",
                        .summary = "Measure how fast a cluster gives records.",
@@ -161,8 +218,10 @@ constexpr CommandSpec kEndToEnd = with_one(
     "TOPIC",
     {.path = "perf e2e",
      .summary = "Measure how long records take from producer to consumer.",
-     .description = "Produces at a rate and consumes at once, in one process with one clock. The\n"
-                    "time of a record counts from when it was due to be sent.",
+     .description =
+         "Produces at a rate and consumes at once, in one process with one clock. The\n"
+         "time of a record counts from when it was due to be sent. With --transactions the\n"
+         "consumers read with read_committed.",
      .options = kEndToEndOptions,
      .examples = "weir perf e2e load --partitions 16 --rate 5MB --linger 0 --duration 30s"});
 constexpr CommandSpec kConnect = {

@@ -1,8 +1,10 @@
 #include "cli/table.h"
 
 #include <algorithm>
+#include <map>
 
 #include "cli/printable.h"
+#include "client/consumer.h"
 
 namespace weir::cli {
 
@@ -30,6 +32,19 @@ std::string Table::text() const {
 
 std::string counted(std::uint64_t count, std::string_view noun) {
   return std::to_string(count).append(" ").append(noun).append(count == 1 ? "" : "s");
+}
+
+std::string partitions_text(const std::vector<client::TopicPartition>& all) {
+  std::map<std::string, std::string> topics;
+  for (const client::TopicPartition& at : all) {
+    std::string& partitions = topics[at.topic];
+    if (!partitions.empty()) partitions.push_back(',');
+    partitions.append(std::to_string(at.partition.value));
+  }
+  std::string out;
+  for (const auto& [topic, partitions] : topics)
+    out.append(out.empty() ? "" : " ").append(topic).append(":").append(partitions);
+  return out;
 }
 
 }  // namespace weir::cli

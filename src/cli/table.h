@@ -8,6 +8,10 @@
 #include <string_view>
 #include <vector>
 
+namespace weir::client {
+struct TopicPartition;
+}  // namespace weir::client
+
 namespace weir::cli {
 
 class Table {
@@ -24,5 +28,7 @@ class Table {
 
 /// Puts a count before a noun: "1 topic", "2 topics".
 std::string counted(std::uint64_t count, std::string_view noun);
+/// Writes partitions as "orders:0,1 payments:2".
+std::string partitions_text(const std::vector<client::TopicPartition>& all);
 
 }  // namespace weir::cli

@@ -3,16 +3,18 @@
 #include <deque>
 
 #include "perf/limits.h"
+#include "perf/record_producer.h"
 #include "perf/stamp.h"
+#include "perf/transaction_load.h"
 #include "record/reader.h"
 
 namespace weir::perf {
 
 EndToEnd::EndToEnd(Sides sides, const ProduceOptions& options)
-    : consuming_(sides.consuming),
+    : producing_(sides.producing),
+      consuming_(sides.consuming),
       options_(options),
       loop_(consuming_.cluster().loop()),
-      producer_(sides.producing, options),
       begun_(loop_.now()) {
   ENSURE(options.stamps);
 }
@@ -21,6 +23,7 @@ rt::Task<Result<EndToEndOutcome>> EndToEnd::run() {
   std::deque<FetchShare> shares;
   for (Share& share : consuming_.shares()) {
     shares.emplace_back(share, options_.topic);
+    if (options_.transactions) shares.back().wait_for_commits();
     WEIR_CO_TRY(co_await shares.back().place(kLatest, loop_.now() + options_.timeout));
   }
   begun_ = loop_.now();
@@ -33,7 +36,14 @@ rt::Task<Result<EndToEndOutcome>> EndToEnd::run() {
 }
 
 rt::Task<void> EndToEnd::produce() {
-  Result<Outcome> done = co_await producer_.run();
+  Result<Outcome> done;
+  if (options_.transactions) {
+    TransactionLoad load({producing_.cluster(), producing_.network()}, options_);
+    done = co_await load.run();
+  } else {
+    RecordProducer load(producing_, options_);
+    done = co_await load.run();
+  }
   last_sent_ = loop_.now();
   if (done)
     outcome_.produced = std::move(*done);

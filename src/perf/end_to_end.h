@@ -1,13 +1,13 @@
 // EndToEnd: records at a fixed rate, and consumers that wait for them.
 //
 // A record's time counts from when it was due to be sent until the answer that holds it has been
-// read. Producer and consumers have connections of their own, and share one clock.
+// read. Producer and consumers have connections of their own, and share one clock. Records of
+// transactions are read once they are committed.
 //
 // Tests: load_test.cc.
 #pragma once
 
 #include "perf/fetch_share.h"
-#include "perf/record_producer.h"
 
 namespace weir::perf {
 
@@ -36,10 +36,10 @@ class EndToEnd {
   bool goes_on() const;
   void fail_with(const Error& error);
 
+  Links& producing_;
   Links& consuming_;
   const ProduceOptions& options_;
   rt::Loop& loop_;
-  RecordProducer producer_;
   MonoTime begun_;
   EndToEndOutcome outcome_;
   std::optional<MonoTime> last_sent_;

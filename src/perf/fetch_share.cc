@@ -1,6 +1,7 @@
 #include "perf/fetch_share.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/narrow.h"
 #include "client/kafka_error.h"
@@ -36,6 +37,7 @@ wire::FetchRequest FetchShare::request() {
       std::chrono::duration_cast<std::chrono::milliseconds>(kFetchWait).count());
   request.min_bytes = 1;
   request.max_bytes = kFetchBytesMax;
+  request.isolation_level = read_committed_ ? 1 : 0;
   request.session_id = session_;
   request.session_epoch = session_epoch_;
   std::vector<wire::FetchRequest::FetchPartition> changed;
@@ -114,11 +116,11 @@ Result<void> FetchShare::take(Partition& partition, const BytesChain& records, c
       return fail(ErrorCode::corrupt, "a batch at " + std::to_string(view.base_offset().value) +
                                           " where " + std::to_string(partition.next.value) +
                                           " was asked for");
-    if (visit) WEIR_TRY(visit(view, partition.next));
-    taken.records +=
-        static_cast<std::uint64_t>(view.last_offset().value - partition.next.value + 1);
+    const Offset from = std::exchange(partition.next, view.last_offset().next());
+    if (view.control()) continue;
+    if (visit) WEIR_TRY(visit(view, from));
+    taken.records += static_cast<std::uint64_t>(partition.next.value - from.value);
     taken.batch_bytes += view.size();
-    partition.next = view.last_offset().next();
   }
   if (was_behind && partition.next >= partition.end) --behind_;
   return {};

@@ -25,12 +25,15 @@ class FetchShare {
   /// `share` outlives this object.
   FetchShare(Share& share, const std::string& topic) : share_(share), topic_(topic) {}
 
+  /// Makes the requests stop before open transactions. Aborted records are still counted.
+  void wait_for_commits() { read_committed_ = true; }
   /// Finds where to begin, and the end as it is now. Errors: those of list_offsets.
   rt::Task<Result<void>> place(std::int64_t begin, MonoTime deadline);
 
   using Visit = std::function<Result<void>(const record::BatchView& batch, Offset from)>;
-  /// Makes one request; `visit` sees each batch, with the offset that was asked for. Gives what was
-  /// read. Errors: those of the call and of the broker; corrupt (a hole, a damaged batch).
+  /// Makes one request; `visit` sees each batch but markers, with the offset that was asked for.
+  /// Gives what was read. Errors: those of the call and of the broker; corrupt (a hole, a damaged
+  /// batch).
   rt::Task<Result<Outcome>> round(const Visit& visit, MonoTime deadline);
 
   /// Whether everything that was there at `place` has been read.
@@ -63,6 +66,7 @@ class FetchShare {
   /// The id of the fetch session; 0 if there is none.
   std::int32_t session_ = 0;
   std::int32_t session_epoch_ = 0;
+  bool read_committed_ = false;
 };
 
 }  // namespace weir::perf

@@ -34,6 +34,9 @@ inline constexpr std::int32_t kFetchPartitionBytesMax = 1 << 20;
 inline constexpr Duration kFetchWait = 500ms;
 /// How long the consumers of an end-to-end run wait for what the producer sent last.
 inline constexpr Duration kLastRecordsMax = 30s;
+/// While a transaction is not due yet, its producer checks this often whether the run has stopped.
+inline constexpr Duration kStopCheckInterval = 200ms;
+inline constexpr std::size_t kRecordsPerTransactionMax = 1'000'000;
 /// The pause between two checks whether a new topic is served.
 inline constexpr Duration kTopicPause = 50ms;
 

@@ -36,6 +36,7 @@ class Links {
 
   std::vector<Share>& shares() { return shares_; }
   client::Cluster& cluster() { return cluster_; }
+  rt::Network& network() { return network_; }
 
  private:
   rt::Task<Result<void>> open_leader(NodeId leader, std::vector<PartitionIndex> partitions,

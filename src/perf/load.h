@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "client/transactor.h"
 #include "codec/codec.h"
 #include "perf/histogram.h"
 #include "perf/payload.h"
@@ -37,6 +38,16 @@ struct Amount {
   std::optional<Duration> time;
 };
 
+struct TransactionPlan {
+  /// Producer number n has the transactional id PREFIX-n.
+  std::string id_prefix;
+  std::size_t producers = 1;
+  /// Each transaction has this many records.
+  std::uint64_t records = 1;
+  /// If none is set, the producers speak the newest protocol that the cluster offers.
+  std::optional<client::TransactionProtocol> protocol = {};
+};
+
 struct ProduceOptions {
   std::string topic;
   PayloadOptions payload;
@@ -58,6 +69,7 @@ struct ProduceOptions {
   /// The time allowed for each request.
   Duration timeout = 30s;
   std::uint64_t seed = 1;
+  std::optional<TransactionPlan> transactions = {};
 };
 
 struct ConsumeOptions {
@@ -65,6 +77,12 @@ struct ConsumeOptions {
   /// How much to read. Without a duration, the run stops where the topic ended when it began.
   Amount amount;
   Duration timeout = 30s;
+};
+
+struct Commits {
+  client::TransactionProtocol protocol = client::TransactionProtocol::first;
+  /// Each commit is timed from the acknowledgement of the transaction's last record.
+  LatencyHistogram latency;
 };
 
 struct Outcome {
@@ -76,6 +94,8 @@ struct Outcome {
   std::uint64_t requests = 0;
   Duration took{};
   LatencyHistogram latency;
+  /// Only a transactional load has these, and `add` leaves them alone.
+  std::optional<Commits> commits;
 
   void add(const Outcome& other);
 };

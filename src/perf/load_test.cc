@@ -7,6 +7,8 @@
 #include "perf/consumer_load.h"
 #include "perf/end_to_end.h"
 #include "perf/raw_producer.h"
+#include "perf/record_producer.h"
+#include "perf/transaction_load.h"
 
 namespace weir::perf {
 namespace {
@@ -253,6 +255,32 @@ TEST_F(Loads, connections_are_held_and_others_come_and_go) {
   EXPECT_EQ(outcome->records, 200u);
   EXPECT_EQ(outcome->latency.count(), 100u);
   EXPECT_EQ(broker_.connections, 200u);
+}
+
+TEST_F(Loads, transactions_keep_their_schedule_and_time_their_commits_alone) {
+  const ProduceOptions options{
+      .topic = "t",
+      .payload = {.value_bytes = 100},
+      .bytes_per_second = 3000,
+      .amount = {.time = 2s},
+      .transactions = TransactionPlan{.id_prefix = "x", .producers = 2, .records = 3}};
+  TransactionLoad load({cluster_, client_.network()}, options);
+  const Result<Outcome> outcome = run(load.run());
+  ASSERT_TRUE(outcome) << outcome.error().message;
+  EXPECT_EQ(outcome->commits.value().latency.count(), 20u);
+  EXPECT_LT(outcome->commits.value().latency.mean(), outcome->latency.mean());
+  EXPECT_EQ(outcome->records, 60u);
+  EXPECT_EQ(stored(), 60);
+}
+
+TEST_F(Loads, a_refused_batch_ends_the_run_and_its_transaction) {
+  broker_.transactions.features = {{"transaction.version", 2}};
+  broker_.refuse_produce = {wire::code(wire::KafkaError::invalid_record)};
+  const ProduceOptions options{
+      .topic = "t", .amount = {.time = 2s}, .transactions = TransactionPlan{.id_prefix = "x"}};
+  TransactionLoad load({cluster_, client_.network()}, options);
+  EXPECT_FALSE(run(load.run()));
+  EXPECT_EQ(broker_.transactions.heard, "init, produce v12, abort v5");
 }
 
 }  // namespace
