@@ -4,6 +4,7 @@
 
 #include "admin/load.h"
 #include "admin/pages.h"
+#include "admin/transactions_page.h"
 #include "base/narrow.h"
 #include "base/units.h"
 #include "base/version.h"
@@ -13,14 +14,20 @@ namespace {
 
 constexpr std::string_view kIndex =
     "weir admin\n\n"
-    "/healthz          200 while the process works\n"
-    "/readyz           200 while clients are served, else 503 with the reason\n"
-    "/metrics          Prometheus text\n"
-    "/debug/state      where the broker stands, as JSON\n"
-    "/debug/decisions  the last decisions, as JSON (?limit=N)\n";
+    "/healthz             200 while the process works\n"
+    "/readyz              200 while clients are served, else 503 with the reason\n"
+    "/metrics             Prometheus text\n"
+    "/debug/state         where the broker stands, as JSON\n"
+    "/debug/decisions     the last decisions, as JSON (?limit=N)\n"
+    "/debug/transactions  the open transactions, oldest first, as JSON (?topic=NAME&limit=N)\n";
 
-constexpr std::string_view kPaths[] = {"/",        "/healthz",     "/readyz",
-                                       "/metrics", "/debug/state", "/debug/decisions"};
+constexpr std::string_view kPaths[] = {"/",
+                                       "/healthz",
+                                       "/readyz",
+                                       "/metrics",
+                                       "/debug/state",
+                                       "/debug/decisions",
+                                       "/debug/transactions"};
 
 bool is_known(std::string_view path) {
   for (std::string_view known : kPaths)
@@ -39,11 +46,25 @@ std::map<std::string_view, Gauge*> declare_status_gauges(Metrics& metrics) {
   return gauges;
 }
 
-std::size_t decisions_limit(const http::Request& request) {
+std::size_t limit_of(const http::Request& request, std::size_t fallback) {
   std::string_view text = request.query_value("limit");
   Result<std::int64_t> limit = parse_integer(text);
-  if (!limit || *limit < 0) return DecisionRing::kDecisionsMax;
+  if (!limit || *limit < 0) return fallback;
   return narrow<std::size_t>(*limit);
+}
+
+/// Returns nothing if the request names a topic that does not exist. Runs on the engine's loop.
+std::optional<OpenTransactions> open_transactions(api::Engine& engine,
+                                                  const http::Request& request) {
+  TransactionsQuery query{.topic = {}, .count_max = limit_of(request, kShownTransactionsDefault)};
+  if (const std::string_view name = request.query_value("topic"); !name.empty()) {
+    const api::TopicInfo* topic = engine.catalog().topic(name);
+    if (!topic) return std::nullopt;
+    query.topic = topic->id;
+  }
+  const api::TransactionApi* transactions = engine.transactions();
+  if (!transactions) return OpenTransactions();
+  return gather_open_transactions(*transactions, engine.catalog(), query);
 }
 
 }  // namespace
@@ -112,6 +133,16 @@ void AdminHandler::update_gauges(const Snapshot& snapshot) {
   brokers_.set(gauge_value(snapshot.catalog.brokers.size()));
 }
 
+rt::Task<http::Response> AdminHandler::show_transactions(api::Engine& engine,
+                                                         const http::Request& request) {
+  co_await rt::resume_on(engine.loop());
+  const std::optional<OpenTransactions> open = open_transactions(engine, request);
+  co_await rt::resume_on(loop_);
+  if (!open) co_return http::Response{.status = 404, .body = "there is no such topic\n"};
+  co_return http::Response{.content_type = "application/json",
+                           .body = transactions_page(*open, loop_.wall_now())};
+}
+
 rt::Task<http::Response> AdminHandler::handle(const http::Request& request) {
   if (std::optional<http::Response> refusal = co_await sources_.door.refusal(request))
     co_return std::move(*refusal);
@@ -123,8 +154,11 @@ rt::Task<http::Response> AdminHandler::handle(const http::Request& request) {
                              .headers = {{"Allow", "GET, HEAD"}}};
   if (request.path == "/") co_return http::Response{.body = std::string(kIndex)};
   if (request.path == "/debug/decisions")
-    co_return http::Response{.content_type = "application/json",
-                             .body = decisions_page(sources_.rings, decisions_limit(request))};
+    co_return http::Response{
+        .content_type = "application/json",
+        .body = decisions_page(sources_.rings, limit_of(request, DecisionRing::kDecisionsMax))};
+  if (request.path == "/debug/transactions" && engine_)
+    co_return co_await show_transactions(*engine_, request);
   Snapshot now = co_await snapshot();
   if (request.path == "/healthz") co_return http::Response{.body = "ok\n"};
   if (request.path == "/metrics") {

@@ -1,5 +1,5 @@
 // AdminHandler: the admin pages. /healthz and /readyz for orchestrators, /metrics for Prometheus,
-// /debug/state and /debug/decisions for whoever must find out what a broker is doing.
+// the pages below /debug for whoever must find out what a broker is doing.
 //
 // Everything is read only. Engine state is read on the engine's loop, so a broker whose engine
 // hangs does not answer its health check.
@@ -55,6 +55,7 @@ class AdminHandler final : public http::Handler {
  private:
   struct Snapshot;
   rt::Task<Snapshot> snapshot();
+  rt::Task<http::Response> show_transactions(api::Engine& engine, const http::Request& request);
   void update_gauges(const Snapshot& snapshot);
 
   rt::Loop& loop_;

@@ -219,6 +219,13 @@ TEST_F(AdminServerTest, decisions_show_the_last_ones) {
   EXPECT_EQ(ask("GET", "/debug/decisions?limit=1").find("first"), std::string::npos);
 }
 
+TEST_F(AdminServerTest, an_engine_without_transactions_has_none_open) {
+  expect(ask("GET", "/debug/transactions"), {"HTTP/1.1 503 ", "starting"});
+  server_->set_engine(&engine_);
+  expect(ask("GET", "/debug/transactions"), {"200 OK", R"({"transactions":[],"more":false})"});
+  expect(ask("GET", "/debug/transactions?topic=absent"), {"404 Not Found", "no such topic"});
+}
+
 TEST_F(AdminServerTest, other_paths_and_methods_are_refused) {
   expect(ask("GET", "/nothing"), {"404 Not Found"});
   expect(ask("POST", "/nothing"), {"404 Not Found"});

@@ -52,7 +52,8 @@ TEST(Door, on_a_public_address_serves_only_probes_and_scrapers_by_default) {
   const Door door{.on_loopback = false};
   for (const char* path : {"/healthz", "/readyz", "/metrics"})
     EXPECT_EQ(status_of(door, path, {{"host", "any.service"}}), 200);
-  for (const char* path : {"/", "/debug/state", "/debug/decisions", "/metrics/"})
+  for (const char* path :
+       {"/", "/debug/state", "/debug/decisions", "/debug/transactions", "/metrics/"})
     EXPECT_EQ(status_of(door, path), 403);
 }
 
