@@ -12,6 +12,7 @@ import clusterrows
 import rawsignin
 import storerows
 import targets
+import txnrows
 from context import Context
 
 IDLE_SECONDS = 5
@@ -216,6 +217,12 @@ ROWS = {
                  ("p99_ms", "p99_alone_ms", "connect_p99_ms")),
     "o-one": Row(o_one, "64 connections commit one offset after the other, pre-encoded", COMMITS),
     "o-many": Row(o_many, "64 connections commit 10 offsets a request, 8 requests in flight, pre-encoded", COMMITS),
+    "t-first": Row(txnrows.by_perf("first", 1), "one producer commits 10 records of 100 B, first protocol", txnrows.ONE),
+    "t-second": Row(txnrows.by_perf("second", 1), "the same, second protocol", txnrows.ONE),
+    "t-many-first": Row(txnrows.by_perf("first", txnrows.PRODUCERS), "as t-first, 16 producers", txnrows.MANY),
+    "t-many-second": Row(txnrows.by_perf("second", txnrows.PRODUCERS), "as t-second, 16 producers", txnrows.MANY),
+    "t-first-java": Row(txnrows.by_java("first"), "as t-first, by Kafka's producer 3.8", txnrows.ONE),
+    "t-second-java": Row(txnrows.by_java("second"), "as t-second, by Kafka's producer 4.4", txnrows.ONE),
     "s-produce": Row(a_raw, "as a-raw, over TLS", SPEED, pins=True, tls=True),
     "s-consume": Row(d_raw, "as d-raw, over TLS", SPEED, pins=True, tls=True),
     "s-sign-in": Row(sign_ins, "a known user signs in with SCRAM on new connections", ("sign_ins_per_core",),

@@ -201,6 +201,9 @@ class Weir(Server):
     def failed_sign_ins(self) -> float:
         return accounting.sum_of(accounting.metrics(self.admin), "weir_sign_in_failures_total")
 
+    def log_entries(self) -> float:
+        return accounting.sum_of(accounting.metrics(self.admin), "weir_log_entries_written_total")
+
     def flushed_bytes(self):
         """Of record batches, as they were produced."""
         return accounting.sum_of(accounting.metrics(self.admin), "weir_flush_bytes_total")

@@ -3,6 +3,7 @@
 Kinds: `at least` and `at most` compare the ratio weir / Kafka; `below` is an absolute limit; `of limit` compares with the
 machine's limit of the same run (receive, checksum, write to the page cache), `of fdatasync` with the disk's own p99.
 """
+COMMIT = [("commit_p50_ms", "at most", 1.0), ("commit_p99_ms", "at most", 1.0)]
 TARGETS = {
     "a-raw": [("mb_per_s", "at least", 2.0), ("cpu_s_per_gib", "at most", 0.5), ("cpu_s_per_gib", "of limit", 1.5)],
     "a-raw/pin": [("mb_per_s", "at least", 2.0), ("cpu_s_per_gib", "at most", 0.5), ("cpu_s_per_gib", "of limit", 1.5)],
@@ -22,6 +23,13 @@ TARGETS = {
     "h-mem": [("peak_rss_mib", "below", 267)],
     "i-raw": [("p50_us", "at most", 1.0), ("p99_us", "at most", 1.0)],
     "l-idle": [("kib_per_connection", "below", 10)],
+    # The start of a producer and the broker's own work add a few log entries.
+    "t-first": [*COMMIT, ("entries_per_transaction", "below", 3.05)],
+    "t-second": [*COMMIT, ("entries_per_transaction", "below", 2.05)],
+    "t-many-first": [("transactions_per_s", "at least", 2.0)],
+    "t-many-second": [("transactions_per_s", "at least", 2.0)],
+    "t-first-java": [*COMMIT, ("entries_per_transaction", "below", 3.05)],
+    "t-second-java": [*COMMIT, ("entries_per_transaction", "below", 2.05)],
     "s-produce/pin": [("mb_per_s", "at least", 1.5)],
     "s-consume/pin": [("mb_per_s", "at least", 1.5)],
     "s-sign-in": [("sign_ins_per_core", "above", 1000)],
