@@ -111,6 +111,10 @@ engine::MaintenanceOptions maintenance_options(const BrokerOptions& options,
     out.retention_check = std::chrono::milliseconds(*ms);
   if (auto ms = given_integer(given, "producer.id.expiration.ms"))
     out.producer_expiration = std::chrono::milliseconds(*ms);
+  if (auto ms = given_integer(given, "transactional.id.expiration.ms"))
+    out.transactional_id_expiration = std::chrono::milliseconds(*ms);
+  if (auto ms = given_integer(given, "transaction.remove.expired.transaction.cleanup.interval.ms"))
+    out.transactional_id_expiration_check = std::chrono::milliseconds(*ms);
   if (auto ms = given_integer(given, "log.segment.delete.delay.ms"); ms && *ms >= 0) {
     out.deletion_delay = std::chrono::milliseconds(*ms);
     // An upload that takes longer is made again, so it is never very short.

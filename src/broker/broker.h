@@ -15,6 +15,8 @@
 #include "broker/config/effective_topic_configs.h"
 #include "broker/config/sources.h"
 #include "broker/fetch_session.h"
+#include "broker/limits.h"
+#include "broker/line_allowance.h"
 #include "broker/request_context.h"
 #include "broker/telemetry/client_metrics.h"
 #include "broker/telemetry/subscriptions.h"
@@ -88,6 +90,8 @@ class Broker {
   }
   telemetry::ClientMetrics& client_metrics() { return client_metrics_; }
   ZoneTraffic& zone_traffic() { return zone_traffic_; }
+  /// Logs why a request was refused, for answers that have no place for a message.
+  void log_refusal(const RequestContext& context, std::string_view why);
 
  private:
   BrokerParts parts_;
@@ -97,6 +101,7 @@ class Broker {
   telemetry::Subscriptions subscriptions_;
   telemetry::ClientMetrics client_metrics_;
   ZoneTraffic zone_traffic_;
+  LineAllowance refusal_lines_{{.burst = 1, .refill = kRefusalWarningPause}};
 };
 
 }  // namespace weir::broker

@@ -61,7 +61,11 @@ rt::Task<void> Connection::run() {
   while (!closing_ && !(draining_ && peer_has_sent_)) co_await ending_.wait();
   co_await cancel_parked();
   // Bounded: every handler has a deadline, and a drain ends with close().
-  while (!closing_ && !slots_.empty()) co_await ending_.wait();
+  while (!closing_ && !slots_.empty()) {
+    // A lane that drains no longer calls `enforce_deadlines`.
+    give_up_if_unwatched(lane_.loop.now());
+    co_await ending_.wait_until(lane_.loop.now() + kSweepInterval);
+  }
   if (last_written_ != MonoTime{}) {
     const MonoTime until = last_written_ + kDrainLinger;
     while (!closing_ && lane_.loop.now() < until) co_await ending_.wait_until(until);
@@ -84,6 +88,25 @@ rt::Task<void> Connection::cancel_parked() {
   co_await rt::resume_on(lane_.loop);
 }
 
+void Connection::give_up_requests() {
+  scope_.spawn(set_on_engine_loop(std::exchange(given_up_, std::make_shared<bool>(false))));
+}
+
+void Connection::give_up_if_unwatched(MonoTime now) {
+  const auto is_overdue = [&](const std::unique_ptr<Slot>& slot) {
+    return slot->context.given_up == given_up_ && slot->row != nullptr &&
+           slot->row->order != Order::reads && !line_.is_finished(slot->place) &&
+           now - slot->context.arrived >= kUnwatchedChangeMax;
+  };
+  if (!watching_ && std::ranges::any_of(slots_, is_overdue)) give_up_requests();
+}
+
+rt::Task<void> Connection::set_on_engine_loop(std::shared_ptr<bool> flag) {
+  co_await rt::resume_on(lane_.broker.loop());
+  *flag = true;
+  co_await rt::resume_on(lane_.loop);
+}
+
 void Connection::drain() {
   draining_ = true;
   ending_.notify_all();
@@ -93,6 +116,7 @@ void Connection::close() {
   if (closing_) return;
   closing_ = true;
   stream_->close();
+  if (!slots_.empty()) give_up_requests();
   ready_.notify_all();
   turns_.notify_all();
   room_.notify_all();
@@ -108,6 +132,7 @@ void Connection::fail_connection(std::string_view why) {
 
 void Connection::enforce_deadlines(MonoTime now) {
   if (closing_) return;
+  give_up_if_unwatched(now);
   if (session_ && session_->is_cut_off()) return fail_connection("its credential was deleted");
   // Port probes are not worth a log line.
   if (is_late_to_sign_in(now))

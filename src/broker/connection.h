@@ -11,8 +11,11 @@
 //
 // The reader (connection_read.cc) pauses for the throttle time of a request once that is served
 // (KIP-219). On a listener with SASL it asks the Session where each request may go.
+//
+// A client that gives a request up closes the connection, and may then begin its next transaction,
+// which the old request must not join. `RequestContext::given_up` tells handlers so.
 // Tests: server_test.cc, server_drain_test.cc, server_stall_test.cc, server_throttle_test.cc,
-// sign_in/sign_in_test.cc.
+// sign_in/sign_in_test.cc, server_given_up_test.cc.
 #pragma once
 
 #include <cstdint>
@@ -113,6 +116,10 @@ class Connection {
   bool withholds_memory(MonoTime now) const;
   void pop_written(std::size_t count);
   rt::Task<void> cancel_parked();
+  /// Marks all requests that have been read so far.
+  void give_up_requests();
+  void give_up_if_unwatched(MonoTime now);
+  rt::Task<void> set_on_engine_loop(std::shared_ptr<bool> flag);
   void drop_slots();
   void fail_connection(std::string_view why);
 
@@ -126,6 +133,10 @@ class Connection {
   RequestLine line_;
   /// There is one slot for each request in `line_`, in the same order.
   std::deque<std::unique_ptr<Slot>> slots_;
+  /// New requests get this flag as their `given_up`.
+  std::shared_ptr<bool> given_up_ = std::make_shared<bool>(false);
+  /// The reader waits for bytes, so it would see the peer leave.
+  bool watching_ = false;
   bool peer_has_sent_ = false;
   bool draining_ = false;
   bool closing_ = false;

@@ -55,7 +55,9 @@ bool Connection::waits_for_session() const {
 
 rt::Task<bool> Connection::read_step(MutableBytes into) {
   const bool fresh = !fsm_.inside_frame();
+  watching_ = true;
   Result<std::size_t> n = co_await stream_->read_some(into);
+  watching_ = false;
   if (!n || *n == 0 || closing_ || (draining_ && !peer_has_sent_)) co_return false;
   peer_has_sent_ = true;
   last_activity_ = lane_.loop.now();
@@ -152,6 +154,7 @@ Connection::Slot& Connection::add_slot(const RequestLine::Request& request) {
   slot.context.api_key = request.api_key;
   slot.context.arrived = lane_.loop.now();
   slot.context.bytes = request.bytes;
+  slot.context.given_up = given_up_;
   slot.began = std::exchange(frame_began_, slot.context.arrived);
   metrics.requests->add();
   metrics.received->observe(micros(slot.context.arrived - slot.began));

@@ -39,6 +39,11 @@ inline constexpr ApiDeadline kDeadlines[] = {
     {21, 1s, 120s},      // DeleteRecords: timeout.ms
     {22, 20s, 20s},      // InitProducerId
     {23, 10s, 10s},      // OffsetForLeaderEpoch
+    {24, 20s, 20s},      // AddPartitionsToTxn
+    {25, 20s, 20s},      // AddOffsetsToTxn
+    {26, 20s, 20s},      // EndTxn
+    {27, 20s, 20s},      // WriteTxnMarkers
+    {28, 15s, 15s},      // TxnOffsetCommit
     {32, 20s, 20s},      // DescribeConfigs
     {33, 20s, 20s},      // AlterConfigs
     {34, 10s, 10s},      // AlterReplicaLogDirs
@@ -54,6 +59,8 @@ inline constexpr ApiDeadline kDeadlines[] = {
     {60, 10s, 10s},      // DescribeCluster
     {61, 15s, 15s},      // DescribeProducers
     {64, 20s, 20s},      // UnregisterBroker
+    {65, 15s, 15s},      // DescribeTransactions
+    {66, 15s, 15s},      // ListTransactions
     {68, 20s, 20s},      // ConsumerGroupHeartbeat
     {69, 15s, 15s},      // ConsumerGroupDescribe
     {71, 10s, 10s},      // GetTelemetrySubscriptions

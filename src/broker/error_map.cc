@@ -54,7 +54,7 @@ constexpr std::array<Row, kApiClasses> kRows = {{
      .not_now = K::coordinator_load_in_progress,
      .too_large = K::invalid_commit_offset_size},
     {.api = ApiClass::offset_fetch, .not_now = K::coordinator_load_in_progress},
-    {.api = ApiClass::producer_id, .not_now = K::coordinator_load_in_progress},
+    {.api = ApiClass::transaction, .not_now = K::coordinator_load_in_progress},
     {.api = ApiClass::describe_producers, .not_now = K::not_leader_or_follower},
 }};
 
@@ -73,7 +73,9 @@ ApiClass api_class(std::int16_t api_key) {
     case 3:   // Metadata
     case 75:  // DescribeTopicPartitions
       return ApiClass::metadata;
-    case 8: return ApiClass::offset_commit;
+    case 8:   // OffsetCommit
+    case 28:  // TxnOffsetCommit
+      return ApiClass::offset_commit;
     case 9: return ApiClass::offset_fetch;
     case 11:  // JoinGroup
     case 14:  // SyncGroup
@@ -88,8 +90,16 @@ ApiClass api_class(std::int16_t api_key) {
     case 68:  // ConsumerGroupHeartbeat
     case 69:  // ConsumerGroupDescribe
       return ApiClass::coordinator;
-    case 22: return ApiClass::producer_id;
-    case 61: return ApiClass::describe_producers;
+    case 22:  // InitProducerId
+    case 24:  // AddPartitionsToTxn
+    case 25:  // AddOffsetsToTxn
+    case 26:  // EndTxn
+    case 65:  // DescribeTransactions
+    case 66:  // ListTransactions
+      return ApiClass::transaction;
+    case 27:  // WriteTxnMarkers
+    case 61:  // DescribeProducers
+      return ApiClass::describe_producers;
     default: return ApiClass::admin;
   }
 }
@@ -124,10 +134,6 @@ KafkaError to_kafka(ApiClass api, api::Refusal refusal) {
     case R::rebalance_in_progress: return K::rebalance_in_progress;
     case R::inconsistent_protocol:
     case R::group_exists: return K::inconsistent_group_protocol;
-    case R::unknown_transactional_id: return K::invalid_producer_id_mapping;
-    case R::not_in_transaction:
-    case R::invalid_transaction_state:
-    case R::transaction_too_large: return K::invalid_txn_state;
     case R::group_full: return K::group_max_size_reached;
     case R::group_not_empty: return K::non_empty_group;
     case R::group_reads_topic: return K::group_subscribed_to_topic;
@@ -136,6 +142,13 @@ KafkaError to_kafka(ApiClass api, api::Refusal refusal) {
     case R::unreleased_instance: return K::unreleased_instance_id;
     case R::unsupported_assignor: return K::unsupported_assignor;
     case R::limit_reached: return row_of(api).full;
+    case R::unknown_transactional_id: return K::invalid_producer_id_mapping;
+    case R::not_in_transaction:
+    case R::invalid_transaction_state: return K::invalid_txn_state;
+    case R::transaction_too_large:
+      // A transaction that cannot begin may do so later, and INVALID_TXN_STATE would end its
+      // client.
+      return api == ApiClass::transaction ? row_of(api).full : K::invalid_txn_state;
   }
   return K::unknown_server_error;
 }

@@ -26,7 +26,7 @@ enum class ApiClass : std::uint8_t {
   rebalance,
   offset_commit,
   offset_fetch,
-  producer_id,
+  transaction,
   describe_producers,
 };
 inline constexpr int kApiClasses = 10;

@@ -2,7 +2,6 @@
 
 #include "api/limits.h"
 #include "base/narrow.h"
-#include "broker/handler_table.h"
 
 namespace weir::broker {
 namespace {
@@ -22,12 +21,24 @@ constexpr KafkaFeature kKafkaFeatures[] = {
     {"transaction.version", 2, 26},  // EndTxn
 };
 
+constexpr std::uint16_t kLevelOfTransactions = 2;
+
 }  // namespace
+
+bool has_transactions(const Broker& broker) {
+  return broker.engine().transactions() != nullptr &&
+         broker.engine().feature_level().value >= kLevelOfTransactions;
+}
+
+bool is_advertised(const Broker& broker, const HandlerRow& row) {
+  return !row.needs_transactions || has_transactions(broker);
+}
 
 std::vector<Feature> features_of(const Broker& broker) {
   std::vector<Feature> out;
   for (const KafkaFeature& feature : kKafkaFeatures)
-    if (broker.table().find(feature.needs))
+    if (const HandlerRow* row = broker.table().find(feature.needs);
+        row != nullptr && is_advertised(broker, *row))
       out.push_back({feature.name, feature.level, feature.level, feature.level});
   // Before genesis is folded there is no level yet.
   const std::uint16_t level = broker.engine().feature_level().value;

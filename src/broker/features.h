@@ -3,7 +3,8 @@
 // Kafka's own features are those of a broker whose APIs are served: a feature is there only if the
 // API that it stands for has a row in the handler table, and its level is fixed, because weir has
 // no older behaviour to fall back to. `weir.version` is the feature level of the cluster state; it
-// rises when an operator says so, after every broker has been upgraded.
+// rises when an operator says so, after every broker has been upgraded. Transactions, with their
+// APIs and their feature, are there from level 2 on.
 // Tests: handlers/features_test.cc.
 #pragma once
 
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "broker/broker.h"
+#include "broker/handler_table.h"
 
 namespace weir::broker {
 
@@ -25,7 +27,10 @@ struct Feature {
   std::int16_t level = 0;
 };
 
-/// Lists the features by name. Call it on the engine's loop.
+/// These are called on the engine's loop, and speak of the state as this broker knows it.
+bool has_transactions(const Broker& broker);
+bool is_advertised(const Broker& broker, const HandlerRow& row);
+/// Lists the features by name.
 std::vector<Feature> features_of(const Broker& broker);
 
 }  // namespace weir::broker

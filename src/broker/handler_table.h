@@ -1,6 +1,6 @@
 // HandlerTable: which APIs a broker serves, and how their requests may overlap.
 //
-// There is one row per API key, and ApiVersions advertises exactly these rows.
+// There is one row per API key, and ApiVersions advertises no others.
 // Tests: handlers/api_versions_test.cc.
 #pragma once
 
@@ -24,6 +24,8 @@ struct HandlerRow {
   std::int16_t key = 0;
   Order order = Order::reads;
   HandlerFn handle = nullptr;
+  /// The API is advertised only while the cluster has transactions (features.h).
+  bool needs_transactions = false;
 };
 
 struct HandlerTable {

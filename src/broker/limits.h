@@ -52,6 +52,9 @@ inline constexpr Duration kReserveWaitMax = 60s;
 inline constexpr Duration kWriteStallMax = 60s;
 /// How often a lane looks at the deadlines of its connections.
 inline constexpr Duration kSweepInterval = 1s;
+/// Nobody sees a client leave while its connection is left unread. A change that has taken this
+/// long then counts as given up. Clients wait longer by default.
+inline constexpr Duration kUnwatchedChangeMax = 5s;
 /// A draining connection stays open this long after its last answer. Closing a socket with unread
 /// requests resets it, and a producer that loses its answers that way sends their records again.
 inline constexpr Duration kDrainLinger = 100ms;
@@ -74,6 +77,16 @@ inline constexpr std::size_t kGroupIdBytesMax = 4'096;
 inline constexpr std::size_t kResourceNameBytesMax = 255;
 /// One Metadata request may create this many topics automatically.
 inline constexpr std::size_t kAutoCreateTopicsMax = 1000;
+
+/// One request may have this many calls about transactions under way.
+inline constexpr std::size_t kTransactionCallsMax = 256;
+/// These limit the regular expression of ListTransactions, and the memory of its compiled form.
+inline constexpr std::size_t kIdPatternBytesMax = 1'024;
+inline constexpr std::int64_t kIdPatternMemoryBytesMax = std::int64_t{256} << 10;
+/// A worker matches this much of transactional ids before the deadline is looked at again.
+inline constexpr std::size_t kIdMatchSliceBytes = std::size_t{64} << 10;
+/// A refusal whose answer has no place for its reason is logged once in this time.
+inline constexpr Duration kRefusalWarningPause = 10s;
 
 /// All fetch sessions together remember this many partitions. A client whose session does not fit
 /// sends full requests.

@@ -36,14 +36,6 @@ std::string group_refusal_text(api::Refusal refusal) {
       return "Another member holds this group.instance.id; stop it, or choose another id.";
     case R::unsupported_assignor:
       return "The broker has no such assignor; choose one that group.consumer.assignors names.";
-    case R::unknown_transactional_id:
-      return "The transactional id is unknown or has another producer id; initialise it again.";
-    case R::not_in_transaction: return "The producer has no open transaction that this belongs to.";
-    case R::invalid_transaction_state:
-      return "The request contradicts how the transaction stands or has ended.";
-    case R::transaction_too_large:
-      return "The transaction has too many partitions, or too many transactions are open; end some "
-             "first.";
     case R::group_exists:
       return "A group of another type has this id; choose another id, or delete that group.";
     default: break;
@@ -101,6 +93,19 @@ std::string refusal_text(api::Refusal refusal) {
     case R::limit_reached:
       return "A limit of the cluster is reached; delete what is no longer needed, or try again "
              "later.";
+    case R::unknown_transactional_id:
+      return "The transactional id is unknown or has another producer id; initialize the producer "
+             "again.";
+    case R::not_in_transaction:
+      return "The producer has no open transaction; abort, and begin a new one.";
+    case R::invalid_transaction_state:
+      return "The request contradicts the state of the producer's transaction; abort, and begin a "
+             "new one.";
+    case R::transaction_too_large:
+      return "A transaction may write to " + std::to_string(api::kPartitionsPerTransactionMax) +
+             " partitions, and " + std::to_string(api::kOpenTransactionsMax) +
+             " transactions with " + std::to_string(api::kOpenPartitionsMax) +
+             " partitions in all may be open; abort, and write less in one transaction.";
     default: return group_refusal_text(refusal);
   }
 }

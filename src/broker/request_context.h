@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -94,6 +95,10 @@ struct RequestContext {
   mutable Duration throttle{};
   /// If the request was denied something, the version of the rights that did so first.
   mutable std::optional<std::uint64_t> denied_by;
+  /// This is set on the engine's loop once the client may have given the request up: its connection
+  /// has closed, or has not been watched for too long. The connection shares the flag, because it
+  /// may set it after the request has ended.
+  std::shared_ptr<const bool> given_up;
   /// The request holds this share of the pool *work* (request_room.h).
   PoolHold work;
   /// A Produce holds as much again of the part of that pool which producers may take.

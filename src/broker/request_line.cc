@@ -55,9 +55,14 @@ std::size_t RequestLine::index_of(Place place) const {
 
 bool RequestLine::Entry::holds_back(const Request& later) const {
   if (stage == Stage::finished || request.order == Order::reads) return false;
-  if (request.api_key == later.api_key && request.order != Order::writes)
+  if (request.order == Order::appends) {
+    if (later.order == Order::reads) return false;
+    if (later.order == Order::appends || later.order == Order::writes_beside_appends)
+      return stage == Stage::waiting;
+  }
+  if (request.order == Order::pipelined_writes && request.api_key == later.api_key)
     return stage == Stage::waiting;
-  return request.order != Order::appends || later.order != Order::reads;
+  return true;
 }
 
 bool RequestLine::has_turn(Place place) const {

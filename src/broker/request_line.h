@@ -27,6 +27,9 @@ enum class Order : std::uint8_t {
   /// These are like `writes`, but requests of one API overlap so that they can share commits. They
   /// begin in order, and their handler keeps that order with `ConnectionInfo::queue_order`.
   pipelined_writes,
+  /// This is like `writes`, but earlier Produces need only have begun. So the offsets of a
+  /// transaction can share a commit with its records.
+  writes_beside_appends,
 };
 
 class RequestLine {

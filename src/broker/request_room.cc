@@ -17,6 +17,9 @@ constexpr std::size_t kUncountedWorkBytes = std::size_t{16} << 10;
 /// The ratio is higher where a few bytes ask for a whole row of the answer, often with a message.
 std::size_t work_ratio(std::int16_t api_key) {
   switch (api_key) {
+    case 24:  // AddPartitionsToTxn
+    case 27:  // WriteTxnMarkers
+      return 16;
     case 9:   // OffsetFetch
     case 47:  // OffsetDelete
     case 57:  // UpdateFeatures

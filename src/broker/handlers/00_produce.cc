@@ -6,6 +6,8 @@
 //   v8   error messages, and errors of single records
 //   v9   flexible encoding
 //   v10  the current leader, where a client must move
+//   v11  TRANSACTION_ABORTABLE
+//   v12  the second protocol of transactions, in which the first batch begins one (KIP-890)
 //   v13  topics by id
 //
 // Acks -1 and 1 are served alike. Acks 0 gets no answer, so an error closes the connection. Each
@@ -15,7 +17,7 @@
 //
 // The topic's configs decide on LogAppendTime, compression, keys, and limits of size and time. A
 // header's greatest timestamp is corrected where it cannot be right or the records are read anyway.
-// Transactional batches are refused with INVALID_TXN_STATE.
+// A request may have transactional batches beside plain ones (produce_transaction.h).
 #include <algorithm>
 #include <set>
 
@@ -24,6 +26,8 @@
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/produce_check.h"
 #include "broker/handlers/produce_settings.h"
+#include "broker/handlers/produce_transaction.h"
+#include "broker/handlers/transaction_requests.h"
 #include "broker/placement.h"
 #include "broker/refusal_text.h"
 #include "broker/serve.h"
@@ -65,20 +69,6 @@ std::vector<ProducePart> check_all(const Broker& broker, const RequestContext& c
     }
   }
   return parts;
-}
-
-/// Without the right to its transactional id, a request is refused as a whole.
-void check_transactional_id(const Access& access, const Request& request,
-                            std::vector<ProducePart>& parts) {
-  const auto is_transactional = [](const ProducePart& part) {
-    return part.item.info.transactional;
-  };
-  if (!request.transactional_id && std::ranges::none_of(parts, is_transactional)) return;
-  const std::string_view id =
-      request.transactional_id ? *request.transactional_id : std::string_view();
-  const KafkaError denied = access.check(Operation::write, Resource::transactional_id(id));
-  if (denied == KafkaError::none) return;
-  for (ProducePart& part : parts) part.refuse(denied, kForbiddenText);
 }
 
 /// Finds the partition of each good part, or refuses it. Returns false if that takes a barrier.
@@ -136,7 +126,7 @@ rt::Task<void> date_repeated(Broker& broker, ProducePart& part, MonoTime deadlin
 }
 
 /// Turns what the engine said into the part's error.
-void refuse_if_failed(std::int16_t version, ProducePart& part) {
+void refuse_if_failed(const RequestContext& context, ProducePart& part) {
   if (!part.good() || part.outcome.ok()) return;
   if (part.outcome.failure) {
     part.refuse(to_kafka(ApiClass::produce, part.outcome.failure->code),
@@ -144,8 +134,9 @@ void refuse_if_failed(std::int16_t version, ProducePart& part) {
     return;
   }
   const api::Refusal refusal = part.outcome.refusal;
-  KafkaError error = to_kafka(ApiClass::produce, refusal);
-  if (refusal == api::Refusal::unknown_topic && version >= 13) error = KafkaError::unknown_topic_id;
+  KafkaError error = transaction_error(context, part.outcome);
+  if (refusal == api::Refusal::unknown_topic && context.version >= 13)
+    error = KafkaError::unknown_topic_id;
   if (error != KafkaError::none) part.refuse(error, refusal_text(refusal));
 }
 
@@ -170,7 +161,7 @@ Response build(const Broker& broker, const RequestContext& context, const Reques
   for (const auto& topic : request.topic_data)
     response.responses.push_back({.name = topic.name, .topic_id = topic.topic_id});
   for (ProducePart& part : parts) {
-    refuse_if_failed(context.version, part);
+    refuse_if_failed(context, part);
     const auto& asked = request.topic_data[part.topic].partition_data[part.partition];
     auto& row = response.responses[part.topic].partition_responses.emplace_back();
     row.index = asked.index;
@@ -193,7 +184,7 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, const R
   const MonoTime deadline =
       deadline_of(context.api_key, context.arrived, std::max(request.timeout_ms, 0));
   const Access access(broker, context, deadline);
-  check_transactional_id(access, request, parts);
+  check_transactional_right(access, request.transactional_id, parts);
   TopicView topics(access, Operation::write);
   if (!locate_all(topics, request, context.version, parts)) {
     using Topic = Request::TopicProduceData;
@@ -201,6 +192,8 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, const R
                                      &Request::PartitionProduceData::index));
     locate_all(topics, request, context.version, parts);
   }
+  if (request.transactional_id)
+    co_await join_transaction(broker, context, *request.transactional_id, parts, deadline);
   co_await apply_topic_configs(broker, ticket, parts, topics, deadline);
   co_await append_all(broker, ticket, parts, deadline);
   for (ProducePart& part : parts)

@@ -208,7 +208,8 @@ Fetched build(Broker& broker, const RequestContext& context, const Request& requ
       api::FetchedPartition& part = got.at(next++);
       error = error_of(part, context.version >= 13);
       if (error == KafkaError::none) fill_records(request, part, answer);
-      out.behind |= error == KafkaError::none && ask.ask.offset < part.info.last_stable.value;
+      const Offset readable = request.isolation_level == 1 ? part.info.last_stable : part.info.end;
+      out.behind |= error == KafkaError::none && ask.ask.offset < readable.value;
     }
     if (error != KafkaError::none) fill_error(context, placement, ask, error, out.response, answer);
     const bool told =

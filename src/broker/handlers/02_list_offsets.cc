@@ -1,7 +1,7 @@
 // 02 ListOffsets, versions 1-11.
 //
 //   v1   latest (-1), earliest (-2), or the first record at or after a timestamp
-//   v2   isolation level: for read_committed, latest is the last stable offset
+//   v2   isolation level: for read_committed, the partition ends at its last stable offset
 //   v4   leader epochs
 //   v6   flexible encoding
 //   v7   greatest timestamp (-3)
@@ -51,8 +51,14 @@ std::int16_t first_version(std::int64_t timestamp) {
 
 /// Searches that the engine has to make, and where their answers go.
 struct Searches {
+  struct Place {
+    std::size_t topic = 0;
+    std::size_t partition = 0;
+    /// A record at or above this offset is not named.
+    Offset hidden_from;
+  };
   std::vector<api::TimestampQuery> queries;
-  std::vector<std::pair<std::size_t, std::size_t>> places;
+  std::vector<Place> places;
 };
 
 struct Work {
@@ -101,15 +107,19 @@ Response answer_all(Work& work, Searches& searches) {
       answer.error_code = work.context.code_of(error);
       if (error != KafkaError::none) continue;
       if (work.context.version >= 4) answer.leader_epoch = placement.epoch().value;
-      if (answer_special(work, work.topics.partition(found), asked.timestamp, answer)) continue;
+      const api::PartitionInfo info = work.topics.partition(found);
+      if (answer_special(work, info, asked.timestamp, answer)) continue;
       searches.queries.push_back({found.at, asked.timestamp});
-      searches.places.emplace_back(response.topics.size() - 1, out.partitions.size() - 1);
+      searches.places.push_back(
+          {response.topics.size() - 1, out.partitions.size() - 1,
+           work.request.isolation_level == 1 ? info.last_stable : Offset(INT64_MAX)});
     }
   }
   return response;
 }
 
-void fill(const RequestContext& context, const api::TimestampAnswer& found, Answer& answer) {
+void fill(const RequestContext& context, const api::TimestampAnswer& found, Offset hidden_from,
+          Answer& answer) {
   if (!found.ok()) {
     const KafkaError error = found.failure ? to_kafka(ApiClass::fetch, found.failure->code)
                                            : to_kafka(ApiClass::fetch, found.refusal);
@@ -117,9 +127,10 @@ void fill(const RequestContext& context, const api::TimestampAnswer& found, Answ
     answer.leader_epoch = -1;
     return;
   }
-  answer.offset = found.offset.value;
-  answer.timestamp = found.timestamp_ms;
-  if (found.offset.value < 0) answer.leader_epoch = -1;
+  const bool named = found.offset.value >= 0 && found.offset < hidden_from;
+  answer.offset = named ? found.offset.value : -1;
+  answer.timestamp = named ? found.timestamp_ms : -1;
+  if (!named) answer.leader_epoch = -1;
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
@@ -137,8 +148,8 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   const auto found =
       co_await broker.engine().find_timestamps(std::move(searches.queries), deadline);
   for (std::size_t i = 0; i < found.size(); ++i) {
-    const auto [topic, partition] = searches.places[i];
-    fill(context, found[i], response.topics[topic].partitions[partition]);
+    const auto [topic, partition, hidden_from] = searches.places[i];
+    fill(context, found[i], hidden_from, response.topics[topic].partitions[partition]);
   }
   co_return response;
 }

@@ -13,7 +13,7 @@
 // awaited, the answer is REBALANCE_IN_PROGRESS.
 #include "api/offsets.h"
 #include "broker/deadlines.h"
-#include "broker/handlers/group_requests.h"
+#include "broker/handlers/commit_rows.h"
 #include "broker/handlers/handlers.h"
 #include "broker/serve.h"
 #include "wire/offset_commit.h"
@@ -23,26 +23,6 @@ namespace {
 
 using Request = wire::OffsetCommitRequest;
 using Response = wire::OffsetCommitResponse;
-using Resolved = std::vector<std::vector<AskedPartition>>;
-
-/// What may be committed; the other partitions have their errors.
-std::vector<api::OffsetToCommit> offsets_of(const Request& request, std::size_t metadata_max,
-                                            Resolved& resolved) {
-  std::vector<api::OffsetToCommit> offsets;
-  for (std::size_t t = 0; t < request.topics.size(); ++t) {
-    for (std::size_t p = 0; p < request.topics[t].partitions.size(); ++p) {
-      const auto& asked = request.topics[t].partitions[p];
-      AskedPartition& partition = resolved[t][p];
-      std::string metadata = asked.committed_metadata.value_or("");
-      if (partition.error == KafkaError::none && metadata.size() > metadata_max)
-        partition.error = KafkaError::offset_metadata_too_large;
-      if (partition.error != KafkaError::none) continue;
-      offsets.push_back({partition.at, asked.committed_offset, asked.committed_leader_epoch,
-                         std::move(metadata)});
-    }
-  }
-  return offsets;
-}
 
 KafkaError error_of_commit(const RequestContext& context, const api::Outcome& outcome) {
   const std::int16_t version = context.version;
@@ -55,54 +35,26 @@ KafkaError error_of_commit(const RequestContext& context, const api::Outcome& ou
   return error_of(context, outcome);
 }
 
-Response answer_of(const RequestContext& context, const Request& request,
-                   const Resolved& resolved) {
-  Response response;
-  for (std::size_t t = 0; t < request.topics.size(); ++t) {
-    auto& topic = response.topics.emplace_back();
-    topic.name = request.topics[t].name;
-    topic.topic_id = request.topics[t].topic_id;
-    for (std::size_t p = 0; p < resolved[t].size(); ++p)
-      topic.partitions.push_back(
-          {.partition_index = request.topics[t].partitions[p].partition_index,
-           .error_code = context.code_of(resolved[t][p].error)});
-  }
-  return response;
-}
-
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
   rt::Turnstile::Ticket ticket(context.connection.queue_order);
   const MonoTime deadline = deadline_of(context.api_key, context.arrived);
   const Access access(broker, context);
-  using Topic = Request::OffsetCommitRequestTopic;
-  const Names names = names_of(request.topics, &Topic::name, &Topic::partitions,
-                               &Request::OffsetCommitRequestPartition::partition_index);
-  Resolved resolved;
+  CommitRows rows(request);
   if (const KafkaError error = check_group(access, Operation::read, request.group_id);
-      error != KafkaError::none) {
-    for (const api::NamedTopic& topic : names)
-      resolved.emplace_back(topic.partitions.size(), AskedPartition{.error = error});
-    co_return answer_of(context, request, resolved);
-  }
-  resolved = find_partitions(co_await resolve(access, names, Operation::read), names);
+      error != KafkaError::none)
+    co_return rows.refuse_all<Response>(context, error);
+  rows.look_up(co_await resolve(access, rows.names(), Operation::read));
   co_await ticket.wait_for_turn();
   // The next request runs only when this task has suspended, and by then the engine is called.
   ticket.leave();
-  const std::int64_t metadata_max =
-      config::broker_integer(broker.config_sources(), "offset.metadata.max.bytes");
-  std::vector<api::OffsetToCommit> offsets = offsets_of(
-      request, static_cast<std::size_t>(std::max<std::int64_t>(metadata_max, 0)), resolved);
-  if (offsets.empty()) co_return answer_of(context, request, resolved);
+  std::vector<api::OffsetToCommit> offsets = rows.offsets(broker);
+  if (offsets.empty()) co_return rows.answer<Response>(context);
   api::MemberId from{request.group_id, request.member_id, request.group_instance_id,
                      request.generation_id_or_member_epoch};
   const std::vector<api::Outcome> outcomes = co_await broker.engine().offsets().commit_offsets(
       std::move(from), std::move(offsets), deadline);
-  std::size_t next = 0;
-  for (auto& partitions : resolved)
-    for (AskedPartition& partition : partitions)
-      if (partition.error == KafkaError::none)
-        partition.error = error_of_commit(context, outcomes[next++]);
-  co_return answer_of(context, request, resolved);
+  rows.settle(context, outcomes, error_of_commit);
+  co_return rows.answer<Response>(context);
 }
 
 }  // namespace

@@ -7,11 +7,13 @@
 //   v6  key type share (2)
 //
 // The answer is a hint that keeps a group's traffic together; any broker serves any group. Until
-// this broker is registered it says COORDINATOR_NOT_AVAILABLE, which clients retry.
+// this broker is registered it says COORDINATOR_NOT_AVAILABLE, which clients retry. A cluster
+// without transactions says so here, because no other answer to a new producer has a message.
 #include "broker/access/access.h"
 #include "broker/error_map.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/repeated.h"
+#include "broker/handlers/transaction_requests.h"
 #include "broker/placement.h"
 #include "broker/serve.h"
 #include "wire/find_coordinator.h"
@@ -45,8 +47,9 @@ KafkaError check_right(const Access& access, std::int8_t type, std::string_view 
                       type == kGroup ? Resource::group(key) : Resource::transactional_id(key));
 }
 
+/// `served` says whether the cluster serves keys of this type.
 Response::Coordinator find_one(const Access& access, const Placement& placement, std::int8_t type,
-                               const std::string& key) {
+                               const std::string& key, KafkaError served) {
   const RequestContext& context = access.context();
   Response::Coordinator out{.key = key, .node_id = -1, .port = -1};
   out.error_message = std::nullopt;
@@ -63,6 +66,9 @@ Response::Coordinator find_one(const Access& access, const Placement& placement,
   if (type == kShare && !is_share_key(key))
     return refuse(KafkaError::invalid_request, "a share key is group:topic id:partition");
   const KafkaError not_now = to_kafka(ApiClass::coordinator, ErrorCode::unavailable);
+  if (served == KafkaError::unsupported_version)
+    return refuse(served, no_transactions_text(access.broker()));
+  if (served != KafkaError::none) return refuse(served, "this broker cannot read the commit log");
   if (!placement.known()) return refuse(not_now, "this broker is still starting");
   const auto broker = placement.find(placement.coordinator(key));
   if (!broker) return refuse(not_now, "no coordinator is known");
@@ -73,16 +79,18 @@ Response::Coordinator find_one(const Access& access, const Placement& placement,
 }
 
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request) {
-  const Placement placement(broker.engine(), context.connection.listener, context.zone);
   const Access access(broker, context);
+  KafkaError served = KafkaError::none;
+  if (request.key_type == kTransaction) served = co_await require_transactions(broker, context);
+  const Placement placement(broker.engine(), context.connection.listener, context.zone);
   Response response;
   if (context.version >= 4) {
     merge_repeated(request.coordinator_keys, [](const std::string& key) { return key; });
     for (const std::string& key : request.coordinator_keys)
-      response.coordinators.push_back(find_one(access, placement, request.key_type, key));
+      response.coordinators.push_back(find_one(access, placement, request.key_type, key, served));
     co_return response;
   }
-  Response::Coordinator one = find_one(access, placement, request.key_type, request.key);
+  Response::Coordinator one = find_one(access, placement, request.key_type, request.key, served);
   response.error_code = one.error_code;
   response.error_message = std::move(one.error_message);
   response.node_id = one.node_id;

@@ -6,6 +6,7 @@
 //
 // A version that we do not have is answered in version 0, with UNSUPPORTED_VERSION and the one row
 // of ApiVersions, and the connection stays open. The response header always has version 0.
+// The epoch of the features is the folded position, so it rises when the feature level does.
 #include "broker/features.h"
 #include "broker/handlers/handlers.h"
 #include "broker/limits.h"
@@ -55,7 +56,11 @@ bool means_another(const Broker& broker, const RequestContext& context,
          !placement.shared();
 }
 
-void add_features(const Broker& broker, wire::ApiVersionsResponse& response) {
+void advertise(const Broker& broker, const RequestContext& context,
+               wire::ApiVersionsResponse& response) {
+  for (const HandlerRow& row : broker.table().rows)
+    if (is_advertised(broker, row)) response.api_keys.push_back(row_of(*wire::find_api(row.key)));
+  if (context.version < 3) return;
   for (const Feature& feature : features_of(broker)) {
     response.supported_features.push_back({.name = std::string(feature.name),
                                            .min_version = feature.lowest,
@@ -75,20 +80,18 @@ rt::Task<Reply> api_versions(Broker& broker, RequestContext& context, SharedByte
     co_return undecodable(decoded.error());
   wire::ApiVersionsResponse response;
   KafkaError error = check(context, request);
-  if (error == KafkaError::none && context.version >= 3) {
+  if (error == KafkaError::none) {
     co_await rt::resume_on(broker.loop());
     if (means_another(broker, context, request))
       error = KafkaError::rebootstrap_required;
     else
-      add_features(broker, response);
+      advertise(broker, context, response);
     co_await rt::resume_on(*context.connection.lane);
   }
   response.error_code = context.code_of(error);
   if (error == KafkaError::none) {
     context.connection.software_name = request.client_software_name;
     context.connection.software_version = request.client_software_version;
-    for (const HandlerRow& row : broker.table().rows)
-      response.api_keys.push_back(row_of(*wire::find_api(row.key)));
   }
   co_return encode_reply(response, context);
 }

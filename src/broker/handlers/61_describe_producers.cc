@@ -1,6 +1,7 @@
 // 61 DescribeProducers, version 0.
 //
-//   v0  epoch, last sequence and last timestamp of the producers of a partition (KIP-664)
+//   v0  the producers of a partition, each with its epoch, last sequence, last timestamp, and the
+//       first offset of its open transaction (KIP-664)
 //
 // Everything is said after a barrier, so any broker answers for any partition. The timestamp is
 // that of the stored span that holds the last record. If the barrier fails or the answer finds no
@@ -38,6 +39,7 @@ Response::PartitionResponse describe(const TopicView& topics, const RequestConte
     row.last_sequence = producer.last_sequence;
     row.last_timestamp = producer.last_timestamp_ms;
     row.coordinator_epoch = -1;
+    row.current_txn_start_offset = producer.transaction_first.value;
   }
   return out;
 }

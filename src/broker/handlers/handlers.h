@@ -74,6 +74,13 @@ rt::Task<Reply> delete_acls(Broker& broker, RequestContext& context, SharedBytes
 rt::Task<Reply> manage_rights(Broker& broker, RequestContext& context, SharedBytes body);
 rt::Task<Reply> describe_client_quotas(Broker& broker, RequestContext& context, SharedBytes body);
 rt::Task<Reply> alter_client_quotas(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> add_partitions_to_txn(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> add_offsets_to_txn(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> end_txn(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> write_txn_markers(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> txn_offset_commit(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> describe_transactions(Broker& broker, RequestContext& context, SharedBytes body);
+rt::Task<Reply> list_transactions(Broker& broker, RequestContext& context, SharedBytes body);
 
 Reply refuse_api_versions(const HandlerTable& table, const RequestContext& context);
 

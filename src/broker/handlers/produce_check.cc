@@ -164,10 +164,6 @@ Rework apply_settings(const api::TopicSettings& settings, WallMillis now, Produc
     refuse_size(part, info.bytes, settings);
     return {};
   }
-  if (info.transactional) {
-    part.refuse(KafkaError::invalid_txn_state, "transactions are not served.");
-    return {};
-  }
   check_window(settings, now, part);
   if (!part.good()) return {};
   Rework out;
