@@ -297,6 +297,15 @@ TEST_F(PassTest, a_batch_too_large_to_decompress_stays_and_so_do_tombstones_behi
   }
 }
 
+TEST_F(PassTest, an_aborted_batch_goes_even_if_it_is_too_large_to_decompress) {
+  log_.add({{"b", std::string(2'000, 'x')}},
+           {.codec = codec::Codec::gzip, .producer_id = ProducerId(7), .transactional = true});
+  PassOptions options = log_.all();
+  options.records_bytes_max = 1'000;
+  log_.compact(map_, options, {{ProducerId(7), Offset(0), Offset(1)}});
+  EXPECT_TRUE(log_.batches().empty());
+}
+
 TEST_F(PassTest, a_clock_that_was_behind_does_not_shorten_the_life_of_a_tombstone) {
   log_.add({{"a", std::nullopt}});
   const std::int64_t written = log_.items().front().timestamp;

@@ -4,6 +4,7 @@
 
 #include "record/batch_edit.h"
 #include "record/batches_for_test.h"
+#include "record/marker.h"
 
 namespace weir::record {
 namespace {
@@ -54,6 +55,16 @@ TEST(FindTimestamp, gives_the_first_record_that_reaches_the_target) {
   EXPECT_EQ(find(bytes, 301), "14@400");
   EXPECT_EQ(find(bytes, 401), "none");
   EXPECT_EQ(find(Bytes(), 0), "none");
+}
+
+TEST(FindTimestamp, markers_are_never_found) {
+  const Buffer marker = build_marker({.offset = Offset(9), .timestamp = WallMillis(900)});
+  const Bytes alone = marker.data();
+  EXPECT_EQ(find(alone, 0), "none");
+  EXPECT_EQ(find_max(alone), "none");
+  const auto bytes = join({{alone.begin(), alone.end()}, region()});
+  EXPECT_EQ(find(bytes, 0), "10@100");
+  EXPECT_EQ(find_max(bytes), "14@400");
 }
 
 TEST(FindTimestamp, leaves_out_records_below_the_start) {

@@ -43,7 +43,9 @@ class TransactionClient {
     };
     builder.append({.timestamp = timestamp, .key = bytes(key), .value = bytes(value)});
     api::ProduceItem item{.at = at, .batch = std::move(builder).finish().value()};
-    item.info = record::validate_batch(item.batch.view(), {}).value();
+    item.info =
+        record::validate_batch(item.batch.view(), {.timestamps = {.after_max_ms = INT64_MAX}})
+            .value();
     return item;
   }
   /// Produces batches in one request, and returns the first outcome that is bad, or else the last.
