@@ -46,7 +46,9 @@ std::optional<WallMillis> time_out_of(const client::TransactionDescription& tran
 }  // namespace
 
 std::string short_id(std::string_view id) {
-  return printable(id.substr(0, kShownIdBytesMax)) + (id.size() > kShownIdBytesMax ? "…" : "");
+  std::string_view kept = id.substr(0, kShownIdBytesMax);
+  while (printable(kept).size() > kShownIdBytesMax) kept.remove_suffix(1);
+  return printable(kept) + (kept.size() < id.size() ? "…" : "");
 }
 
 std::string shell_word(std::string_view word) {
