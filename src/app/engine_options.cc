@@ -129,7 +129,7 @@ engine::MaintenanceOptions maintenance_options(const BrokerOptions& options,
     out.compaction_interval = std::max<Duration>(std::chrono::milliseconds(*ms), 1s);
   // With the keys above, a fifth of the memory (docs/adr/0011-maintenance.md).
   const std::uint64_t pass_wanted = out.merge_pass_bytes;
-  // Compressed sources are held decompressed, so it takes a larger pass to fill one segment.
+  // A larger pass joins more spans of each partition, and spares a second merge of them.
   const std::uint64_t pass_max =
       is_free ? pass_wanted : out.merge_segment_bytes * engine::kTransformRatioMax;
   out.merge_pass_bytes = std::clamp(memory_bytes / 8, kMergeBytesMin, pass_max);

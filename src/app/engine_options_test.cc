@@ -75,7 +75,7 @@ TEST(EngineOptionsTest, merges_and_compaction_share_a_fifth_of_the_memory) {
   }
 }
 
-TEST(EngineOptionsTest, with_enough_memory_a_pass_of_compressed_records_fills_a_merged_segment) {
+TEST(EngineOptionsTest, with_enough_memory_a_pass_fills_eight_merged_segments) {
   const engine::MaintenanceOptions out = maintenance_options(on("s3://bucket"), {}, 4ull << 30);
   EXPECT_EQ(out.merge_segment_bytes, 64u << 20);
   EXPECT_EQ(out.merge_pass_bytes, 8 * out.merge_segment_bytes);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "state/fold.h"
+#include "state/numbered_spans.h"
 #include "state/producers/admission.h"
 #include "state/tables.h"
 
@@ -157,6 +158,15 @@ void State::visit_spans(api::PartitionRef at, Offset from,
   if (partition == nullptr) return;
   partition->spans().visit_from(from,
                                 [&](const Span& span) { return visit(info_of(*tables_, span)); });
+}
+
+void visit_numbered_spans(const State& state, api::PartitionRef at, Offset from,
+                          const std::function<bool(const NumberedSpan&)>& visit) {
+  const Partition* partition = find_partition(state.tables(), at);
+  if (partition == nullptr) return;
+  partition->spans().visit_from(from, [&](const Span& span) {
+    return visit({info_of(state.tables(), span), span.object.sequence()});
+  });
 }
 
 std::optional<SpanInfo> State::first_span_with_timestamp(api::PartitionRef at,

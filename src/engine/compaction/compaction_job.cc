@@ -30,10 +30,6 @@ std::size_t records_bytes_max(const MaintenanceOptions& rules) {
   constexpr std::size_t kLeast = 8u << 20;
   return std::clamp(rules.merge_pass_bytes, kLeast, record::limits::records_bytes_max);
 }
-
-std::int64_t unmerged_lag_ms(const MaintenanceOptions& rules) {
-  return rules.merge_before_compaction ? rules.merge_after / 1ms * kUnmergedLagFactor : 0;
-}
 }  // namespace
 
 CompactionJob::CompactionJob(JobContext& context)

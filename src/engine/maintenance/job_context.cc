@@ -35,6 +35,10 @@ const api::TopicSettings& rules_of(JobContext& context, const api::TopicInfo& to
   return context.topic_settings.of(context.configs, context.state(), topic);
 }
 
+std::int64_t unmerged_lag_ms(const MaintenanceOptions& rules) {
+  return rules.merge_before_compaction ? rules.merge_after / 1ms * kUnmergedLagFactor : 0;
+}
+
 std::uint64_t memory_weight_of(const JobContext& context, const api::TopicInfo& topic) {
   return api::wants_compression(context.configs, context.state(), topic) ? kTransformRatioMax : 1;
 }

@@ -41,6 +41,9 @@ std::int64_t extent_ms_max(JobContext& context, const api::TopicInfo& topic);
 /// One span covers at most one in so many parts of the retention.
 inline constexpr std::int64_t kPartOfRetention = 20;
 
+/// Compaction leaves a flush to the merges until it is so old.
+std::int64_t unmerged_lag_ms(const MaintenanceOptions& rules);
+
 /// Bytes in memory for one that is stored of this topic, at most.
 std::uint64_t memory_weight_of(const JobContext& context, const api::TopicInfo& topic);
 

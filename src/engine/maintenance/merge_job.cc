@@ -2,31 +2,20 @@
 
 #include <algorithm>
 
-#include "base/ensure.h"
+#include "api/preferred_broker.h"
 #include "base/narrow.h"
 #include "engine/limits.h"
-
+#include "engine/maintenance/aborted_plan.h"
 #include "engine/maintenance/topic_cursor.h"
 
 namespace weir::engine {
 
 namespace {
 
-RegionKey key_of(const state::ObjectRef& object) { return RegionKey::of(object, 0); }
-
-/// The regions of a run whose spans were all read, cut at the bounds of spans.
-std::vector<FinalSpan> regions_of(const MergeRun& run, const SpanSource& source) {
-  std::vector<FinalSpan> regions;
-  for (const state::SpanInfo& span : run.spans) {
-    const SharedBytes* bytes = source.find(span);
-    ENSURE(bytes != nullptr);
-    if (regions.empty() || regions.back().batches.size() + bytes->size() > run.region_bytes)
-      regions.push_back({span.base, span.base, {}});
-    regions.back().batches.append(*bytes);
-    regions.back().end = Offset(span.base.value + span.records);
-  }
-  return regions;
-}
+/// A flush changes hands when it is so many times as old as a merge wants it.
+constexpr std::int64_t kHandOverFactor = 5;
+/// Where a partition's flushes begin is worth remembering behind so many spans.
+constexpr std::size_t kSkippedSpansMin = 64;
 
 }  // namespace
 
@@ -47,9 +36,13 @@ struct MergeJob::Pass {
 struct MergeJob::Round {
   /// The memory that one pass may take, including what the cache has lent.
   std::uint64_t pass_bytes = 0;
-  /// The record bytes that were merged so far, and the part of them that came from flushes.
-  std::uint64_t merged_bytes = 0;
-  std::uint64_t merged_flush_bytes = 0;
+  /// So many more bytes may be rewritten only to drop aborted records.
+  std::uint64_t aborted_bytes_left = 0;
+  /// Spans of flushes share objects by time, merged spans by partition. Passes that mixed the two
+  /// would read the objects of flushes again and again.
+  Pass of_flushes = {};
+  Pass of_merged = {};
+  MergeWriter::Progress merged = {};
   /// The store's first refusal. It fails the round only after the other passes were made.
   std::optional<Error> refusal = std::nullopt;
 };
@@ -58,14 +51,7 @@ MergeJob::MergeJob(JobContext& context, const HeldSpans* held)
     : context_(context),
       held_(held),
       rewrites_(context),
-      merged_spans_(context.metrics.counter("weir_merge_spans_total", "Spans that were merged")),
-      merged_bytes_(
-          context.metrics.counter("weir_merge_bytes_total", "Record bytes that were merged")),
-      read_bytes_(context.metrics.counter("weir_merge_read_bytes_total", "Bytes that merges read")),
-      written_bytes_(
-          context.metrics.counter("weir_merge_written_bytes_total", "Bytes that merges wrote")),
-      refused_runs_(context.metrics.counter("weir_merge_refused_runs_total",
-                                            "Merged runs whose spans had changed meanwhile")),
+      writer_(context),
       backlog_bytes_(context.metrics.gauge("weir_merge_backlog_bytes",
                                            "Record bytes due for merging at this broker")) {}
 
@@ -97,11 +83,27 @@ MergeRules MergeJob::rules_now() {
   rules.settled = settled_position();
   rules.inline_must_move = noted_floor(context_.state());
   rules.is_half_dead = [this](const state::ObjectRef& object) { return rewrites_.has(object); };
-  if (context_.loop.now() >= unreadable_until_) unreadable_.clear();
+  writer_.forget_unreadable();
   rules.is_unreadable = [this](const state::ObjectRef& object) {
-    return !unreadable_.empty() && unreadable_.contains(key_of(object));
+    return writer_.is_unreadable(object);
   };
+  rules.share.stripes = stripes_now();
   return rules;
+}
+
+/// At level 1 there may be brokers that know nothing of stripes.
+std::optional<Stripes> MergeJob::stripes_now() const {
+  const std::vector<api::BrokerInfo>& brokers = context_.state().brokers();
+  if (!context_.options.beat.on || !has_level_2(context_) || brokers.size() < 2)
+    return std::nullopt;
+  const auto own =
+      std::ranges::find(brokers, context_.proposer.incarnation(), &api::BrokerInfo::incarnation);
+  const MaintenanceOptions& options = context_.rules();
+  return Stripes{
+      .objects = kStripeObjectsPerSpan * std::max<std::uint64_t>(options.merge_spans_min, 1),
+      .brokers = brokers.size(),
+      .own = narrow<std::size_t>(own - brokers.begin()),
+      .hand_over_ms = kHandOverFactor * std::max<std::int64_t>(options.merge_after / 1ms, 1)};
 }
 
 void MergeJob::apply_topic_settings(const api::TopicInfo& topic, MergeRules& rules) {
@@ -112,10 +114,14 @@ void MergeJob::apply_topic_settings(const api::TopicInfo& topic, MergeRules& rul
   rules.run_bytes_max = context_.rules().merge_segment_bytes / rules.memory_weight;
   rules.is_compacted = wanted.compact;
   const std::int64_t lag_ms = wanted.compact ? wanted.compaction_lag_ms_max : INT64_MAX;
+  const std::int64_t after_ms = context_.rules().merge_after / 1ms;
+  // Compaction goes by the wall clock too, which may be a little ahead of the cluster's.
+  rules.share.compacted_from_ms =
+      wanted.compact ? std::min(unmerged_lag_ms(context_.rules()), lag_ms / 2) - after_ms
+                     : INT64_MAX;
   if (lag_ms < INT64_MAX) {
     // Like retention, max.compaction.lag.ms counts from the youngest record of a span.
-    const std::int64_t extent =
-        std::max<std::int64_t>(lag_ms / kPartOfRetention, context_.rules().merge_after / 1ms);
+    const std::int64_t extent = std::max(lag_ms / kPartOfRetention, after_ms);
     if (rules.extent_ms_max < 0 || extent < rules.extent_ms_max) rules.extent_ms_max = extent;
   }
   if (!wanted.remove_old) return;
@@ -155,11 +161,13 @@ rt::Task<Result<bool>> MergeJob::run_once() {
   backlog_bytes_.set(narrow<std::int64_t>(backlog));
 
   Round round{.pass_bytes = pass_bytes};
+  if (!rules.only_what_must_move)
+    round.aborted_bytes_left = std::min(pass_bytes, context_.space.for_tidying());
   WEIR_CO_TRY(co_await merge(round, rules));
   if (round.refusal) co_return std::unexpected(*round.refusal);
-  backlog_bytes_.set(narrow<std::int64_t>(backlog - std::min(backlog, round.merged_bytes)));
+  backlog_bytes_.set(narrow<std::int64_t>(backlog - std::min(backlog, round.merged.bytes)));
   // What cannot be merged must not bring the next round at once.
-  if (!window || round.merged_flush_bytes == 0) co_return false;
+  if (!window || round.merged.flush_bytes == 0) co_return false;
   co_return window->more;
 }
 
@@ -168,7 +176,12 @@ rt::Task<std::optional<api::PartitionRef>> MergeJob::next_partition(Walk& walk, 
     if (walk.topic && walk.next_partition < walk.topic->partitions) {
       if (++walk.visited % kPartitionsPerSlice == 0) co_await rt::yield(context_.loop);
       const api::PartitionRef at{walk.topic->id, PartitionIndex(walk.next_partition++)};
-      if (is_mine(context_, at)) co_return at;
+      const api::BrokerInfo* preferred =
+          api::preferred_broker(context_.state().brokers(), api::partition_key(at));
+      if (preferred == nullptr) break;
+      rules.preferred = preferred->node_id;
+      rules.share.has_partition = preferred->incarnation == context_.proposer.incarnation();
+      if (rules.share.has_partition || rules.share.stripes) co_return at;
     } else {
       walk.topic = walk.topics.next(context_.state());
       if (!walk.topic) break;
@@ -179,155 +192,117 @@ rt::Task<std::optional<api::PartitionRef>> MergeJob::next_partition(Walk& walk, 
   co_return std::nullopt;
 }
 
+Offset MergeJob::first_offset(const api::PartitionRef& at, const MergeRules& rules) const {
+  if (rules.share.has_partition) return free_from(at);
+  const auto known = flushes_from_.find(at);
+  return known == flushes_from_.end() ? Offset(0) : known->second;
+}
+
+/// Flushes are only ever appended, so none can appear below the place that was found before.
+rt::Task<void> MergeJob::find_flushes(api::PartitionRef at, const MergeRules& rules,
+                                      Offsets& found) {
+  Offset from = first_offset(at, rules);
+  std::size_t skipped = 0;
+  for (bool more = true; more && context_.may_go_on();) {
+    more = false;
+    context_.state().visit_spans(at, from, [&](const state::SpanInfo& span) {
+      if (is_passing_flush(span, rules)) return false;
+      from = offset_after(span);
+      more = ++skipped % kMergeSpansPerPartition == 0;
+      return !more;
+    });
+    if (more) co_await rt::yield(context_.loop);
+  }
+  if (skipped >= kSkippedSpansMin || flushes_from_.contains(at))
+    found[at] = flushes_from_[at] = from;
+}
+
 rt::Task<MergeSurvey> MergeJob::survey(MergeRules& rules) {
   MergeSurvey found;
+  Offsets flushes_from;
   Walk walk;
   while (const auto at = co_await next_partition(walk, rules)) {
-    std::optional<Offset> from = free_from(*at);
+    if (!rules.share.has_partition) co_await find_flushes(*at, rules, flushes_from);
+    std::optional<Offset> from = first_offset(*at, rules);
     while (from && context_.may_go_on()) {
       from = found.add_spans(context_.state(), *at, rules, *from, kMergeSpansPerPartition);
       if (from) co_await rt::yield(context_.loop);
     }
   }
+  // This forgets the partitions that are gone.
+  flushes_from_ = std::move(flushes_from);
   co_return found;
 }
 
 rt::Task<Result<void>> MergeJob::merge(Round& round, MergeRules& rules) {
-  // Spans of flushes share objects by time, merged spans by topic. Passes that mixed the two would
-  // read the objects of flushes again and again.
-  Pass of_flushes;
-  Pass of_merged;
   Walk walk;
-  while (const auto at = co_await next_partition(walk, rules)) {
-    std::optional<Offset> from = free_from(*at);
-    while (from && context_.may_go_on()) {
-      MergePlan plan = plan_merge(context_.state(), *at, rules, *from, kMergeSpansPerPartition);
-      for (MergeRun& run : plan.runs) {
-        const std::uint64_t memory = memory_of(run.spans.size(), run.bytes, rules.memory_weight);
-        Pass& pass = run.spans.front().object.is_final ? of_merged : of_flushes;
-        if (pass.memory + memory > round.pass_bytes) WEIR_CO_TRY(co_await finish_pass(round, pass));
-        pass.memory += memory;
-        pass.runs.push_back(std::move(run));
-      }
-      from = plan.next;
-      if (from) co_await rt::yield(context_.loop);
-    }
-  }
-  WEIR_CO_TRY(co_await finish_pass(round, of_flushes));
-  co_return co_await finish_pass(round, of_merged);
+  while (const auto at = co_await next_partition(walk, rules))
+    WEIR_CO_TRY(co_await merge_partition(round, *at, rules));
+  WEIR_CO_TRY(co_await finish_pass(round, round.of_flushes));
+  co_return co_await finish_pass(round, round.of_merged);
 }
 
-rt::Task<Result<void>> MergeJob::finish_pass(Round& round, Pass& pass) {
-  Result<void> done = co_await write_pass(round, std::exchange(pass, {}).runs);
-  if (done || !done.error().is(ErrorCode::configuration)) co_return done;
-  // A store that refuses some objects must not keep the other passes from theirs.
-  if (!round.refusal) round.refusal = done.error();
+rt::Task<Result<void>> MergeJob::merge_partition(Round& round, api::PartitionRef at,
+                                                 const MergeRules& rules) {
+  Offset first_planned(INT64_MAX);
+  std::optional<Offset> from = first_offset(at, rules);
+  while (from && context_.may_go_on()) {
+    MergePlan plan = plan_merge(context_.state(), at, rules, *from, kMergeSpansPerPartition);
+    for (MergeRun& run : plan.runs) {
+      first_planned = std::min(first_planned, run.base);
+      WEIR_CO_TRY(co_await add_to_pass(round, std::move(run)));
+    }
+    from = plan.next;
+    if (from) co_await rt::yield(context_.loop);
+  }
+  if (!rules.share.has_partition || !context_.state().has_aborted(at)) co_return Result<void>{};
+  co_return co_await drop_aborted(round, at, rules, first_planned);
+}
+
+rt::Task<Result<void>> MergeJob::drop_aborted(Round& round, api::PartitionRef at,
+                                              const MergeRules& rules, Offset end) {
+  AbortedSearch search{.begin = free_from(at),
+                       .end = end,
+                       .next_marker = free_from(at),
+                       .transactions_max = kPartitionsPerSlice};
+  while (round.aborted_bytes_left > 0 && context_.may_go_on()) {
+    MergePlan plan = plan_without_aborted(context_.state(), at, rules, search);
+    for (MergeRun& run : plan.runs) {
+      search.begin = run.end;
+      if (run.bytes > context_.space.for_tidying() || round.aborted_bytes_left == 0) continue;
+      round.aborted_bytes_left -= std::min(round.aborted_bytes_left, run.bytes);
+      WEIR_CO_TRY(co_await add_to_pass(round, std::move(run)));
+    }
+    if (!plan.next) break;
+    search.next_marker = *plan.next;
+    co_await rt::yield(context_.loop);
+  }
   co_return Result<void>{};
 }
 
-/// The pieces of a run whose spans were all read.
-std::vector<MergeRun> MergeJob::readable_parts(MergeRun run, const SpanSource& source) {
-  auto is_read = [&](const state::SpanInfo& span) { return source.find(span) != nullptr; };
-  std::vector<MergeRun> parts;
-  if (std::ranges::all_of(run.spans, is_read)) {
-    parts.push_back(std::move(run));
-    return parts;
-  }
-  auto begin = run.spans.begin();
-  while (begin != run.spans.end()) {
-    if (!is_read(*begin)) {
-      note_unreadable(run.at, *begin++);
-      continue;
-    }
-    auto end = std::find_if_not(begin, run.spans.end(), is_read);
-    // There is no digest if another broker has replaced these spans meanwhile.
-    if (auto digest = digest_of(context_.state(), run.at, {begin, end})) {
-      MergeRun& part =
-          parts.emplace_back(MergeRun{.at = run.at,
-                                      .base = begin->base,
-                                      .end = Offset((end - 1)->base.value + (end - 1)->records),
-                                      .spans = {begin, end},
-                                      .bytes = 0,
-                                      .region_bytes = run.region_bytes,
-                                      .digest = *digest,
-                                      .is_compacted = run.is_compacted});
-      for (const state::SpanInfo& span : part.spans) part.bytes += span.bytes;
-    }
-    begin = end;
-  }
-  return parts;
+rt::Task<Result<void>> MergeJob::add_to_pass(Round& round, MergeRun run) {
+  const std::uint64_t memory = memory_of(run.spans.size(), run.bytes, 1);
+  const state::SpanInfo& first = run.spans.front();
+  Pass& pass = first.object.is_final ? round.of_merged : round.of_flushes;
+  if (pass.memory + memory > round.pass_bytes) WEIR_CO_TRY(co_await finish_pass(round, pass));
+  pass.memory += memory;
+  pass.runs.push_back(std::move(run));
+  co_return Result<void>{};
 }
 
-/// A span that was replaced meanwhile is merely gone, so its object is not marked.
-void MergeJob::note_unreadable(const api::PartitionRef& at, const state::SpanInfo& span) {
-  if (!digest_of(context_.state(), at, {&span, 1})) return;
-  if (unreadable_.empty()) unreadable_until_ = context_.loop.now() + kMergeUnreadableRetryAfter;
-  if (unreadable_.size() < kMergeUnreadableMax) unreadable_.insert(key_of(span.object));
-}
-
-rt::Task<Result<void>> MergeJob::write_pass(Round& round, std::vector<MergeRun> planned) {
-  if (planned.empty()) co_return Result<void>{};
+rt::Task<Result<void>> MergeJob::finish_pass(Round& round, Pass& pass) {
+  Pass full = std::exchange(pass, {});
+  if (full.runs.empty()) co_return Result<void>{};
   const auto turn = co_await context_.turn->take();
-  std::erase_if(planned, [&](const MergeRun& run) {
+  std::erase_if(full.runs, [&](const MergeRun& run) {
     return run.base < free_from(run.at) ||
            context_.state().spans_digest(run.at, run.base, run.end) != run.digest;
   });
-  std::vector<state::SpanInfo> spans;
-  for (const MergeRun& run : planned) spans.insert(spans.end(), run.spans.begin(), run.spans.end());
-  // The source is freed before anything is written; what is needed lives on in the regions.
-  auto source = std::make_unique<SpanSource>(context_, failing_objects_);
-  WEIR_CO_TRY(co_await source->load(spans));
-  read_bytes_.add(source->bytes_read());
-  // Compacted topics go first: compaction reads them every few minutes, best in one range.
-  std::ranges::stable_partition(planned, &MergeRun::is_compacted);
-  std::vector<MergeRun> runs;
-  for (MergeRun& run : planned)
-    for (MergeRun& part : readable_parts(std::move(run), *source)) runs.push_back(std::move(part));
-  std::vector<std::vector<FinalSpan>> regions;
-  regions.reserve(runs.size());
-  for (const MergeRun& run : runs) regions.push_back(regions_of(run, *source));
-  source.reset();
-
-  std::vector<MergeRun> merged;
-  std::vector<ReplacementRun> replacement;
-  std::uint64_t bytes = 0;
-  std::size_t new_spans = 0;
-  for (std::size_t i = 0; i < runs.size(); ++i) {
-    bool full =
-        bytes + runs[i].bytes > context_.rules().merge_segment_bytes ||
-        !fits_one_command({.runs = merged.size() + 1, .spans = new_spans + regions[i].size()});
-    if (!merged.empty() && full) {
-      WEIR_CO_TRY(
-          co_await write_segment(round, std::exchange(merged, {}), std::exchange(replacement, {})));
-      bytes = new_spans = 0;
-    }
-    new_spans += regions[i].size();
-    bytes += runs[i].bytes;
-    ReplacementRun& out = replacement.emplace_back();
-    out.at = runs[i].at;
-    out.old_digest = runs[i].digest;
-    out.spans = std::move(regions[i]);
-    merged.push_back(std::move(runs[i]));
-  }
-  if (merged.empty()) co_return Result<void>{};
-  co_return co_await write_segment(round, std::move(merged), std::move(replacement));
-}
-
-rt::Task<Result<void>> MergeJob::write_segment(Round& round, std::vector<MergeRun> runs,
-                                               std::vector<ReplacementRun> replacement) {
-  auto outcome = co_await commit_replacement(context_, std::move(replacement));
-  if (!outcome) co_return std::unexpected(outcome.error());
-  written_bytes_.add(outcome->segment_bytes);
-  for (std::size_t i = 0; i < runs.size(); ++i) {
-    if (outcome->runs[i] != api::Refusal::none) {
-      refused_runs_.add();
-      continue;
-    }
-    merged_spans_.add(runs[i].spans.size());
-    merged_bytes_.add(runs[i].bytes);
-    round.merged_bytes += runs[i].bytes;
-    if (!runs[i].spans.front().object.is_final) round.merged_flush_bytes += runs[i].bytes;
-  }
+  const std::uint64_t spare_bytes = round.pass_bytes - std::min(round.pass_bytes, full.memory);
+  Result<void> done = co_await writer_.write(std::move(full.runs), spare_bytes, round.merged);
+  if (done || !done.error().is(ErrorCode::configuration)) co_return done;
+  // A store that refuses some objects must not keep the other passes from theirs.
+  if (!round.refusal) round.refusal = done.error();
   co_return Result<void>{};
 }
 

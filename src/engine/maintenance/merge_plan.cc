@@ -10,8 +10,20 @@ Position place_of(const state::SpanInfo& span) {
   return span.object.is_inline ? span.object.position : span.object.born;
 }
 
+Offset offset_after(const state::SpanInfo& span) { return Offset(span.base.value + span.records); }
+
 bool is_small_flush(const state::SpanInfo& span, const MergeRules& rules) {
   return !span.object.is_final && span.bytes < rules.leave_bytes;
+}
+
+bool is_passing_flush(const state::SpanInfo& span, const MergeRules& rules) {
+  return span.object.is_inline || is_small_flush(span, rules);
+}
+
+Claim claim_on(const state::State& state, const state::NumberedSpan& span,
+               const MergeRules& rules) {
+  if (is_passing_flush(span, rules)) return claim_on_flush(state, span, rules.share);
+  return rules.share.has_partition ? Claim::own : Claim::none;
 }
 
 bool is_unreadable(const state::SpanInfo& span, const MergeRules& rules) {
@@ -77,6 +89,16 @@ std::uint64_t memory_of(std::size_t spans, std::uint64_t bytes, std::uint64_t me
   return bytes * memory_weight + spans * kMergeSpanBytes;
 }
 
+MergeRun start_run(const api::PartitionRef& at, Offset base, const MergeRules& rules) {
+  MergeRun run;
+  run.at = at;
+  run.base = run.end = base;
+  run.region_bytes = rules.region_bytes;
+  run.is_compacted = rules.is_compacted;
+  run.preferred = rules.preferred;
+  return run;
+}
+
 std::optional<Hash128> digest_of(const state::State& state, const api::PartitionRef& at,
                                  std::span<const state::SpanInfo> spans) {
   std::size_t same = 0;
@@ -84,8 +106,7 @@ std::optional<Hash128> digest_of(const state::State& state, const api::Partition
     return span == spans[same] && ++same < spans.size();
   });
   if (same < spans.size()) return std::nullopt;
-  return state.spans_digest(at, spans.front().base,
-                            Offset(spans.back().base.value + spans.back().records));
+  return state.spans_digest(at, spans.front().base, offset_after(spans.back()));
 }
 
 namespace {
@@ -96,38 +117,36 @@ class Planner {
       : state_(state), at_(at), rules_(rules) {}
 
   /// Returns false if no later span can be old enough.
-  bool add_span(const state::SpanInfo& span) {
+  bool add_span(const state::NumberedSpan& span) {
     if (is_unreadable(span, rules_)) {
       close();
       return true;
     }
-    bool urgent = must_move(span);
+    const bool own = claim_on(state_, span, rules_) != Claim::none;
+    const bool urgent = own && must_move(span);
     if (!urgent) {
       bool young = place_of(span) >= rules_.settled;
       // What was merged a moment ago is young too, and older flushes may follow it.
       if (young && !span.object.is_final && place_of(span) >= rules_.inline_must_move) return false;
-      if (young || span.bytes >= rules_.leave_bytes || !span.object.is_final ||
+      if (!own || young || span.bytes >= rules_.leave_bytes || !span.object.is_final ||
           rules_.only_what_must_move) {
         close();
         return true;
       }
     }
     if (!shape_.takes(span, rules_)) close();
-    if (run_.spans.empty()) run_.base = span.base;
+    if (run_.spans.empty()) run_ = start_run(at_, span.base, rules_);
     shape_.add(span, rules_);
     urgent_ = urgent_ || urgent;
-    run_.spans.push_back(span);
-    run_.end = Offset(span.base.value + span.records);
+    run_.spans.push_back(static_cast<const state::SpanInfo&>(span));
+    run_.end = offset_after(span);
     return true;
   }
 
   void close() {
     bool enough = rules_.merged_spans_min && shape_.is_worth_it(*rules_.merged_spans_min, rules_);
     if (!run_.spans.empty() && (urgent_ || enough)) {
-      run_.at = at_;
       run_.bytes = shape_.bytes();
-      run_.region_bytes = rules_.region_bytes;
-      run_.is_compacted = rules_.is_compacted;
       // Nothing changes while the plan is made, so the bounds are those of spans.
       run_.digest = state_.spans_digest(at_, run_.base, run_.end).value_or(Hash128());
       runs_.push_back(std::move(run_));
@@ -140,9 +159,9 @@ class Planner {
   std::vector<MergeRun> take() { return std::move(runs_); }
 
  private:
-  bool must_move(const state::SpanInfo& span) const {
+  bool must_move(const state::NumberedSpan& span) const {
     const bool small_flush = is_small_flush(span, rules_);
-    if (small_flush && place_of(span) < rules_.window_end) return true;
+    if (small_flush && span.object_number < rules_.window_end) return true;
     if (span.object.is_inline) return span.object.position < rules_.inline_must_move;
     // Each broker empties such a segment of its small flushes in a window of its own.
     return (!small_flush || rules_.only_what_must_move) && is_half_dead(span, rules_);
@@ -164,7 +183,7 @@ MergePlan plan_merge(const state::State& state, const api::PartitionRef& at,
   Planner planner(state, at, rules);
   MergePlan plan;
   std::size_t looked = 0;
-  state.visit_spans(at, from, [&](const state::SpanInfo& span) {
+  state::visit_numbered_spans(state, at, from, [&](const state::NumberedSpan& span) {
     if (looked++ == spans_max) {
       plan.next = span.base;
       return false;

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/hash.h"
+#include "engine/maintenance/merge_share.h"
 #include "state/state.h"
 
 namespace weir::engine {
@@ -25,18 +26,21 @@ struct MergeRules {
   std::size_t spans_min = 8;
   /// This many neighbouring merged spans are merged again in this round. If unset, none are.
   std::optional<std::size_t> merged_spans_min;
-  /// One stored byte takes at most this many in memory.
+  /// One stored byte stands for at most this many as they were produced.
   std::uint64_t memory_weight = 1;
   /// Whether the topic is compacted by key.
   bool is_compacted = false;
+  MergeShare share;
+  /// The broker that merges the partition's merged spans, and compacts it.
+  NodeId preferred;
   std::size_t leave_bytes = 1u << 20;
   std::size_t region_bytes = 4u << 20;
   /// A run is cut when it holds this much.
   std::size_t run_bytes_max = 64u << 20;
   /// Objects at or past this position are too young, unless they must move.
   Position settled;
-  /// Small spans that flushes placed before this position are merged now.
-  Position window_end;
+  /// The small flushes in objects with lower numbers than this are merged now.
+  std::uint64_t window_end = 0;
   /// Inline data below this position must move into segments.
   Position inline_must_move;
   /// Space is short: what must move waits for no window, and takes no neighbours along.
@@ -51,8 +55,12 @@ struct MergeRules {
 
 /// Returns the position of the span's entry, or the one at which its segment was born.
 Position place_of(const state::SpanInfo& span);
+Offset offset_after(const state::SpanInfo& span);
 /// Whether a flush wrote the span, and it should not stay as it is.
 bool is_small_flush(const state::SpanInfo& span, const MergeRules& rules);
+/// Whether a merge will move the span sooner or later: it is a small flush, or lies in the log.
+bool is_passing_flush(const state::SpanInfo& span, const MergeRules& rules);
+Claim claim_on(const state::State& state, const state::NumberedSpan& span, const MergeRules& rules);
 bool is_unreadable(const state::SpanInfo& span, const MergeRules& rules);
 bool is_half_dead(const state::SpanInfo& span, const MergeRules& rules);
 /// Spans that follow each other, and what a merge would make of them.
@@ -94,7 +102,10 @@ struct MergeRun {
   /// The fold accepts the replacement only while the spans still have this digest.
   Hash128 digest;
   bool is_compacted = false;
+  NodeId preferred;
 };
+/// Makes a run without spans.
+MergeRun start_run(const api::PartitionRef& at, Offset base, const MergeRules& rules);
 
 struct MergePlan {
   std::vector<MergeRun> runs;

@@ -14,6 +14,16 @@ constexpr std::size_t kVeryLong = 4;
 std::size_t half_enough(const MergeRules& rules) {
   return std::max<std::size_t>(rules.spans_min / 2, 2);
 }
+
+bool ends_aborted(const state::State& state, const api::PartitionRef& at,
+                  const state::SpanInfo& span) {
+  bool ends = false;
+  state.visit_aborted(at, span.base, [&](const state::AbortedRange& range) {
+    ends = range.marker < offset_after(span);
+    return false;
+  });
+  return ends;
+}
 }  // namespace
 
 std::optional<Offset> MergeSurvey::add_spans(const state::State& state, const api::PartitionRef& at,
@@ -21,27 +31,36 @@ std::optional<Offset> MergeSurvey::add_spans(const state::State& state, const ap
                                              std::size_t spans_max) {
   std::optional<Offset> next;
   std::size_t looked = 0;
-  state.visit_spans(at, offset, [&](const state::SpanInfo& span) {
+  const bool has_aborted = state.has_aborted(at);
+  state::visit_numbered_spans(state, at, offset, [&](const state::NumberedSpan& span) {
     if (looked++ == spans_max) {
       next = span.base;
       return false;
     }
     const bool young = place_of(span) >= rules.settled;
     const bool in_the_way = place_of(span) < rules.inline_must_move;
-    if (in_the_way && span.object.is_inline) must_move_[place_of(span)] += span.bytes;
-    if (young && !span.object.is_final && !in_the_way) return false;
-    if (young || span.bytes >= rules.leave_bytes || is_unreadable(span, rules)) {
+    const Claim claim = claim_on(state, span, rules);
+    if (claim != Claim::none && in_the_way && span.object.is_inline)
+      must_move_[place_of(span)] += span.bytes;
+    if (young && !span.object.is_final) {
+      first_young_ = std::min(first_young_, span.object_number);
+      if (!in_the_way) return false;
+    }
+    if (claim == Claim::none || young || span.bytes >= rules.leave_bytes ||
+        is_unreadable(span, rules)) {
       close_run(rules);
       return true;
     }
     if (!run_.takes(span, rules)) close_run(rules);
     run_.add(span, rules);
     if (span.object.is_final) return true;
-    const std::uint64_t memory = memory_of(1, span.bytes, rules.memory_weight);
-    objects_[place_of(span)] += memory;
+    const std::uint64_t memory = memory_of(1, span.bytes, 1);
+    objects_[span.object_number] += memory;
     memory_ += memory;
     flushes_.bytes += span.bytes;
-    flushes_.is_urgent |= is_half_dead(span, rules);
+    flushes_.is_urgent = flushes_.is_urgent || claim == Claim::taken_over ||
+                         is_half_dead(span, rules) ||
+                         (has_aborted && ends_aborted(state, at, span));
     return true;
   });
   if (!next) close_run(rules);
@@ -66,13 +85,13 @@ std::optional<MergeSurvey::Window> MergeSurvey::window(std::uint64_t pass_bytes,
   if (objects_.empty()) return std::nullopt;
   if (!flushes_.is_due() && memory_ < pass_bytes) return std::nullopt;
   std::uint64_t taken = 0;
-  for (const auto& [place, memory] : objects_) {
-    if (taken + memory > space_bytes) return Window{place};
+  for (const auto& [number, memory] : objects_) {
+    if (number >= first_young_ || taken + memory > space_bytes) return Window{number};
     if (taken > 0 && taken + memory > pass_bytes)
-      return Window{place, memory_ - taken >= pass_bytes};
+      return Window{number, memory_ - taken >= pass_bytes};
     taken += memory;
   }
-  return Window{objects_.rbegin()->first.next()};
+  return Window{objects_.rbegin()->first + 1};
 }
 
 Position MergeSurvey::inline_end(std::uint64_t bytes) const {

@@ -3,10 +3,10 @@
 // Each flush writes one object with small spans of many partitions. Were a partition merged on its
 // own as soon as it has enough of them, each merge would read nearly all of these objects for a few
 // partitions, and slow topics would have every object read many times. So a merge takes a window:
-// all small spans that flushes placed before one position, also the only one of a partition, and
-// reads each object once. It is worth it when a good part of their bytes lies in runs that are long
-// enough, when they fill a pass, when a run is very long, or when they hold segments that are more
-// than half dead.
+// the small spans of all its flushes up to one object of the log, also the only one of a partition,
+// and reads each object once. It is worth it when a good part of their bytes lies in runs that are
+// long enough, when they fill a pass, when a run is very long, when they hold segments that are
+// more than half dead or the end of an aborted transaction, or when they were taken over.
 //
 // With merged spans it is the same, but for the lone ones, which would be rewritten again and
 // again: they stay until a good part of what could be merged lies in runs that are long enough, and
@@ -30,8 +30,8 @@ class MergeSurvey {
                                   const MergeRules& rules, Offset offset, std::size_t spans_max);
 
   struct Window {
-    /// The position after the last object of the window.
-    Position end;
+    /// The objects of the window have lower numbers than this.
+    std::uint64_t end = 0;
     /// The remaining objects fill another window.
     bool more = false;
   };
@@ -63,8 +63,10 @@ class MergeSurvey {
   };
   void close_run(const MergeRules& rules);
 
-  /// The memory that the small spans of flushes would take, by the position of their object.
-  std::map<Position, std::uint64_t> objects_;
+  /// The memory that the small spans of flushes would take, by the number of their object.
+  std::map<std::uint64_t, std::uint64_t> objects_;
+  /// A slow upload is old when it is committed. A window must not reach it across younger objects.
+  std::uint64_t first_young_ = UINT64_MAX;
   /// The stored size of the inline data that must move, by the position of its entry.
   std::map<Position, std::uint64_t> must_move_;
   std::uint64_t memory_ = 0;

@@ -22,14 +22,20 @@ class MergeSurveyTest : public ::testing::Test {
     rules_.spans_min = 4;
     rules_.settled = Position(1'000);
   }
-  /// One flush: a span of so many records in each of these partitions. Returns its position.
-  Position flush(const std::vector<std::int32_t>& partitions, std::int32_t records = 1) {
+  /// One flush: a span of so many records in each of these partitions. Returns its number.
+  std::uint64_t flush(const std::vector<std::int32_t>& partitions, std::int32_t records = 1) {
     std::vector<state::NewSpan> spans;
     spans.reserve(partitions.size());
     for (std::int32_t partition : partitions)
       spans.push_back(plain_span(topic_, partition, records));
     cluster_.append(spans);
-    return cluster_.state().position().value();
+    std::uint64_t number = 0;
+    state::visit_numbered_spans(cluster_.state(), spans.front().at, Offset(0),
+                                [&](const auto& span) {
+                                  number = span.object_number;
+                                  return true;
+                                });
+    return number;
   }
   MergeSurvey survey(std::size_t spans_max = 100) {
     MergeSurvey found;
@@ -64,10 +70,10 @@ TEST_F(MergeSurveyTest, nothing_is_due_while_runs_are_short_and_few) {
 
 TEST_F(MergeSurveyTest, a_long_run_brings_the_flushes_of_all_with_it) {
   for (int i = 0; i < 3; ++i) flush({0, 1, 2});
-  Position last = flush({0});
+  const std::uint64_t last = flush({0});
   auto found = window();
   ASSERT_TRUE(found.has_value());
-  EXPECT_EQ(found->end, last.next());
+  EXPECT_EQ(found->end, last + 1);
   EXPECT_FALSE(found->more);
   EXPECT_EQ(survey().backlog_bytes(kMuch), 700u);
 }
@@ -82,7 +88,7 @@ TEST_F(MergeSurveyTest, a_long_run_among_very_many_bytes_of_others_waits_but_not
 }
 
 TEST_F(MergeSurveyTest, what_fills_a_pass_is_due_and_is_cut_at_an_object) {
-  std::vector<Position> flushes;
+  std::vector<std::uint64_t> flushes;
   for (int i = 0; i < 3; ++i) flushes.push_back(flush({0, 1, 2}));
   auto found = window(7 * kSpan);
   ASSERT_TRUE(found.has_value());
@@ -93,7 +99,7 @@ TEST_F(MergeSurveyTest, what_fills_a_pass_is_due_and_is_cut_at_an_object) {
   EXPECT_EQ(window(1)->end, flushes[1]) << "at least one object";
   EXPECT_FALSE(window(10 * kSpan).has_value());
   rules_.memory_weight = 8;
-  EXPECT_TRUE(window(10 * kSpan).has_value()) << "what counts are bytes in memory";
+  EXPECT_FALSE(window(10 * kSpan).has_value()) << "sources stay compressed in memory";
 }
 
 TEST_F(MergeSurveyTest, young_large_and_unreadable_flushes_do_not_count) {
@@ -106,7 +112,8 @@ TEST_F(MergeSurveyTest, young_large_and_unreadable_flushes_do_not_count) {
   rules_.leave_bytes = 70;
   EXPECT_FALSE(window().has_value());
   rules_ = all;
-  Position bad = flush({0});
+  flush({0});
+  const Position bad = *cluster_.state().position();
   for (int i = 0; i < 3; ++i) flush({1});
   rules_.is_unreadable = [&](const state::ObjectRef& object) {
     return object.position.value + 1 >= bad.value && object.position <= bad;

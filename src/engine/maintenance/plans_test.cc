@@ -133,12 +133,15 @@ TEST_F(Plans, flushes_are_merged_in_their_window_however_few_and_not_elsewhere) 
   EXPECT_TRUE(runs(merge_rules()).empty());
   MergeRules rules = merge_rules();
   // Behind the first flush.
-  rules.window_end = Position(cluster_.state().position()->value - 2);
+  state::visit_numbered_spans(cluster_.state(), at_, Offset(10), [&](const auto& span) {
+    rules.window_end = span.object_number + 1;
+    return false;
+  });
   std::vector<MergeRun> found = runs(rules);
   ASSERT_EQ(found.size(), 1u);
   EXPECT_EQ(found[0].base, Offset(10));
   EXPECT_EQ(found[0].end, Offset(20));
-  rules.window_end = rules.settled;
+  rules.window_end = UINT64_MAX;
   ASSERT_EQ(runs(rules).size(), 1u);
   EXPECT_EQ(runs(rules)[0].end, Offset(50));
   rules.leave_bytes = 700;

@@ -54,7 +54,7 @@ struct Content {
   state::command::ReplaceSpans command;
 };
 
-/// Makes each region one block of memory and frees its pieces. This is pure and takes long.
+/// Moves the regions out of the runs. This is pure and takes long.
 /// `compressed` says for each run whether its topic wants compression.
 Content lay_out(std::vector<ReplacementRun>& runs, const std::vector<std::string>& topic_names,
                 const std::vector<bool>& compressed) {
@@ -69,30 +69,14 @@ Content lay_out(std::vector<ReplacementRun>& runs, const std::vector<std::string
     replaced.old_digest_low = static_cast<std::int64_t>(run.old_digest.low);
     replaced.old_digest_high = static_cast<std::int64_t>(run.old_digest.high);
     replaced.compacted_to = run.compacted_to.value;
+    replaced.without_aborted = run.without_aborted;
     for (FinalSpan& span : run.spans) {
-      SharedBytes bytes = std::exchange(span.batches, {}).flatten();
-      BatchFacts facts = facts_of(bytes.view());
-      SegmentRegion region;
+      if (!span.sealed) seal(span, {.compress = compressed[i]});
+      SegmentRegion& region = content.regions.emplace_back(std::move(*span.sealed));
       region.at = run.at;
       region.topic_name = topic_names[i];
-      region.stored_bytes = region.raw_bytes = narrow<std::uint32_t>(bytes.size());
-      SharedBytes stored = bytes;
-      auto shrunk = compressed[i] ? compress_region(BytesChain(bytes)) : std::nullopt;
-      if (shrunk) {
-        stored = std::move(*shrunk);
-        region.transform = RegionTransform::zstd;
-        region.stored_bytes = narrow<std::uint32_t>(stored.size());
-      }
-      region.records = span.end.value - span.base.value;
-      region.batches = facts.batches;
-      region.min_timestamp_ms = facts.min_timestamp_ms;
-      region.max_timestamp_ms = facts.max_timestamp_ms;
-      region.crc32c = codec::crc32c(stored.view());
-      region.final_region = describe_final_region(bytes.view(), span.base);
-      replaced.spans.push_back(
-          {region.records, narrow<std::int64_t>(stored.size()), facts.max_timestamp_ms});
-      content.regions.push_back(std::move(region));
-      content.data.append(std::move(stored));
+      replaced.spans.push_back({region.records, region.stored_bytes, region.max_timestamp_ms});
+      content.data.append(std::exchange(span.batches, {}));
     }
   }
   return content;
@@ -229,6 +213,25 @@ rt::Task<Result<std::optional<ReplacementOutcome>>> attempt_commit(
 }
 
 }  // namespace
+
+void seal(FinalSpan& span, Sealing sealing) {
+  SharedBytes bytes = std::exchange(span.batches, {}).flatten();
+  const BatchFacts facts = facts_of(bytes.view());
+  SegmentRegion& region = span.sealed.emplace();
+  region.raw_bytes = narrow<std::uint32_t>(bytes.size());
+  region.records = span.end.value - span.base.value;
+  region.batches = facts.batches;
+  region.min_timestamp_ms = facts.min_timestamp_ms;
+  region.max_timestamp_ms = facts.max_timestamp_ms;
+  region.final_region = describe_final_region(bytes.view(), span.base);
+  if (auto shrunk = sealing.compress ? compress_region(BytesChain(bytes)) : std::nullopt) {
+    bytes = std::move(*shrunk);
+    region.transform = RegionTransform::zstd;
+  }
+  region.stored_bytes = narrow<std::uint32_t>(bytes.size());
+  region.crc32c = codec::crc32c(bytes.view());
+  span.batches = std::move(bytes);
+}
 
 bool fits_one_command(ReplacementSize size) {
   return size.runs <= kRunsPerReplacementMax && size.spans <= kSpansPerReplacementMax;

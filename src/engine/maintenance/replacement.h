@@ -20,7 +20,16 @@ struct FinalSpan {
   Offset base;
   Offset end;
   BytesChain batches;
+  /// Once this is set, `batches` is the region as it will be stored.
+  std::optional<SegmentRegion> sealed = std::nullopt;
 };
+
+struct Sealing {
+  bool compress = false;
+};
+/// Makes the region one block of memory, and describes it. This is pure and takes long.
+/// `commit_replacement` does it for the regions that are not sealed yet.
+void seal(FinalSpan& span, Sealing sealing);
 
 struct ReplacementRun {
   api::PartitionRef at;
@@ -31,6 +40,8 @@ struct ReplacementRun {
   std::vector<FinalSpan> spans;
   /// Set if records were left out by these settings; the run is refused when they have changed.
   std::optional<api::SettingsVersion> judged_by;
+  /// The spans lack the records of every aborted transaction that lies wholly in the run.
+  bool without_aborted = false;
 };
 
 struct ReplacementSize {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ensure.h"
 #include "engine/limits.h"
 #include "rt/scope.h"
 
@@ -55,10 +56,11 @@ rt::Task<void> SpanSource::load_object(Spans spans) {
   // A local log may get thousands of entries a second. Their bytes are paced when they are written.
   if (object.is_inline && context_.log.reads_one_by_one())
     co_await context_.pacer.take(range_of(spans.back()).end);
-  const auto receive = [this](const state::SpanInfo& span, Result<SharedBytes> batches) {
-    keep_or_report(span, std::move(batches));
+  const auto receive = [this](const state::SpanInfo& span, Result<LoadedRegion> region) {
+    keep_or_report(span, std::move(region));
   };
-  const auto loaded = co_await loader_.load(spans, {context_.loop, context_.workers, receive});
+  const auto loaded = co_await loader_.load(
+      spans, {context_.loop, context_.workers, receive, spare_bytes_.has_value()});
   const RegionKey key = RegionKey::of(object, 0);
   if (loaded)
     failing_.erase(key);
@@ -100,15 +102,15 @@ rt::Task<bool> SpanSource::store_answers() {
   co_return true;
 }
 
-void SpanSource::keep_or_report(const state::SpanInfo& span, Result<SharedBytes> batches) {
-  if (batches) {
-    loaded_.insert_or_assign(RegionKey::of(span), std::move(*batches));
+void SpanSource::keep_or_report(const state::SpanInfo& span, Result<LoadedRegion> region) {
+  if (region) {
+    loaded_.insert_or_assign(RegionKey::of(span), std::move(*region));
     return;
   }
   context_.logger.error("merge_source_damaged", {{"object", loader_.name_of(span.object)},
                                                  {"first_byte", span.first_byte},
                                                  {"offset", span.base.value},
-                                                 {"error", batches.error().message}});
+                                                 {"error", region.error().message}});
 }
 
 /// A region in the cache has its final offsets already, and was verified when it came.
@@ -116,7 +118,11 @@ bool SpanSource::take_cached(const state::SpanInfo& span) {
   RegionKey key = RegionKey::of(span);
   const BytesChain* cached = context_.cache ? context_.cache->peek(key) : nullptr;
   if (cached == nullptr) return take_from_held_entry(span);
-  loaded_.insert_or_assign(key, cached->flatten());
+  if (spare_bytes_ && cached->size() > span.bytes) {
+    if (cached->size() - span.bytes > *spare_bytes_) return false;
+    *spare_bytes_ -= cached->size() - span.bytes;
+  }
+  loaded_.insert_or_assign(key, LoadedRegion::of(cached->flatten()));
   return true;
 }
 
@@ -127,13 +133,20 @@ bool SpanSource::take_from_held_entry(const state::SpanInfo& span) {
   if (held == nullptr) return false;
   auto batches = slice_region(held->flatten(), range_of(span));
   if (batches) batches = copy_final_batches(batches->view(), span, nullptr);
-  if (batches) loaded_.insert_or_assign(RegionKey::of(span), std::move(*batches));
+  if (batches) loaded_.insert_or_assign(RegionKey::of(span), LoadedRegion::of(std::move(*batches)));
   return batches.has_value();
 }
 
 const SharedBytes* SpanSource::find(const state::SpanInfo& span) const {
   auto found = loaded_.find(RegionKey::of(span));
-  return found == loaded_.end() ? nullptr : &found->second;
+  if (found == loaded_.end() || found->second.transform != RegionTransform::none) return nullptr;
+  return &found->second.bytes;
+}
+
+LoadedRegion SpanSource::take(const state::SpanInfo& span) {
+  auto node = loaded_.extract(RegionKey::of(span));
+  ENSURE(!node.empty());
+  return std::move(node.mapped());
 }
 
 }  // namespace weir::engine

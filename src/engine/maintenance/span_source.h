@@ -26,11 +26,17 @@ class SpanSource {
   /// `failing` belongs to the job, which keeps it from round to round.
   SpanSource(JobContext& context, FailingObjects& failing);
 
+  /// Makes compressed regions stay so, in the size that the state knows. The cache has them
+  /// decompressed; it is used as long as that takes at most `spare_bytes` more.
+  void keep_compressed(std::uint64_t spare_bytes) { spare_bytes_ = spare_bytes; }
   /// Loads the spans. Fails if the store or the log has trouble that may pass, or if the store
   /// refuses every read.
   rt::Task<Result<void>> load(const std::vector<state::SpanInfo>& spans);
-  /// Returns the final batches of a span, or null if they could not be loaded.
+  /// Returns the final batches of a span, or null if they could not be loaded or are compressed.
   const SharedBytes* find(const state::SpanInfo& span) const;
+  bool has(const state::SpanInfo& span) const { return loaded_.contains(RegionKey::of(span)); }
+  /// Hands over the region of a span that this source `has`.
+  LoadedRegion take(const state::SpanInfo& span);
   std::uint64_t bytes_read() const { return bytes_read_.value(); }
 
  private:
@@ -41,13 +47,14 @@ class SpanSource {
   rt::Task<bool> store_answers();
   bool take_cached(const state::SpanInfo& span);
   bool take_from_held_entry(const state::SpanInfo& span);
-  void keep_or_report(const state::SpanInfo& span, Result<SharedBytes> batches);
+  void keep_or_report(const state::SpanInfo& span, Result<LoadedRegion> region);
 
   JobContext& context_;
   FailingObjects& failing_;
   Counter bytes_read_;
   RegionLoader loader_;
-  std::unordered_map<RegionKey, SharedBytes, RegionKeyHash> loaded_;
+  std::unordered_map<RegionKey, LoadedRegion, RegionKeyHash> loaded_;
+  std::optional<std::uint64_t> spare_bytes_;
   std::optional<Error> failure_;
   /// The last error that only a person can mend. It may concern a single object.
   std::optional<Error> refusal_;

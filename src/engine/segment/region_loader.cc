@@ -14,9 +14,10 @@ namespace weir::engine {
 namespace {
 
 using Footer = std::optional<std::vector<KnownRegion>>;
-using Regions = std::vector<Result<SharedBytes>>;
+using Regions = std::vector<Result<LoadedRegion>>;
 
-bool is_corrupt(const Result<SharedBytes>& bytes) {
+template <class T>
+bool is_corrupt(const Result<T>& bytes) {
   return !bytes && bytes.error().is(ErrorCode::corrupt);
 }
 
@@ -36,21 +37,46 @@ Footer footer_in(const state::ObjectRef& segment, Bytes tail) {
   return view ? Footer(known_regions(*view)) : std::nullopt;
 }
 
+Result<LoadedRegion> copy_region(Bytes stored, const state::SpanInfo& span, const Footer& footer,
+                                 const RegionLoader::Delivery& delivery) {
+  auto batches = copy_final_batches(stored, span, footer ? &*footer : nullptr);
+  if (!batches) return std::unexpected(batches.error());
+  if (footer && delivery.keeps_compressed) {
+    const auto known = find_region(*footer, span);
+    if (known && known->transform != RegionTransform::none)
+      return LoadedRegion{SharedBytes::copy_of(stored), known->raw_bytes, known->transform};
+  }
+  return LoadedRegion::of(std::move(*batches));
+}
+
 rt::Task<Regions> extract(const SpanRead& read, const SharedBytes& bytes, const Footer& footer,
                           const RegionLoader::Delivery& delivery) {
-  return rt::off_loop(delivery.loop, delivery.workers, [&read, &bytes, &footer] {
+  return rt::off_loop(delivery.loop, delivery.workers, [&read, &bytes, &footer, &delivery] {
     Regions regions;
     regions.reserve(read.spans.size());
     for (const state::SpanInfo& span : read.spans) {
-      auto region = slice_region(bytes, range_of(span), read.range.begin);
-      if (region) region = copy_final_batches(region->view(), span, footer ? &*footer : nullptr);
-      regions.push_back(std::move(region));
+      const auto stored = slice_region(bytes, range_of(span), read.range.begin);
+      regions.push_back(stored ? copy_region(stored->view(), span, footer, delivery)
+                               : std::unexpected(stored.error()));
     }
     return regions;
   });
 }
 
 }  // namespace
+
+LoadedRegion LoadedRegion::of(SharedBytes final_batches) {
+  const auto size = narrow<std::uint32_t>(final_batches.size());
+  return {std::move(final_batches), size};
+}
+
+Result<SharedBytes> final_batches_of(LoadedRegion region, const state::SpanInfo& span) {
+  if (region.transform == RegionTransform::none) return std::move(region.bytes);
+  KnownRegion known;
+  known.raw_bytes = region.raw_bytes;
+  known.transform = region.transform;
+  return final_batches(std::move(region.bytes), span, known);
+}
 
 std::string RegionLoader::name_of(const state::ObjectRef& object) const {
   if (!object.is_inline) return segment_name(object);
@@ -160,7 +186,7 @@ rt::Task<Result<void>> RegionLoader::load_from_segment(std::span<const state::Sp
     Regions regions = co_await extract(read, *bytes, footer, delivery);
 
     std::optional<Error> store_failure;
-    if (!footer && !footer_asked && std::ranges::any_of(regions, is_corrupt)) {
+    if (!footer && !footer_asked && std::ranges::any_of(regions, is_corrupt<LoadedRegion>)) {
       footer_asked = true;
       auto tail = co_await read_range(segment, tail_of(segment));
       if (tail) tail = co_await complete_footer(segment, *tail);

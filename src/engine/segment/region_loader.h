@@ -27,6 +27,17 @@
 
 namespace weir::engine {
 
+/// The bytes of a span, verified and in memory of their own.
+struct LoadedRegion {
+  /// These are the final batches, or if there is a transform, the region as it is stored.
+  SharedBytes bytes;
+  std::uint32_t raw_bytes = 0;
+  RegionTransform transform = RegionTransform::none;
+
+  static LoadedRegion of(SharedBytes final_batches);
+};
+Result<SharedBytes> final_batches_of(LoadedRegion region, const state::SpanInfo& span);
+
 class RegionLoader {
  public:
   struct Parts {
@@ -67,8 +78,10 @@ class RegionLoader {
     rt::Loop& loop;
     /// Regions are verified on this pool, or on the loop if it is null.
     rt::Workers* workers;
-    /// Receives each span's final batches in memory of their own, or the damage that was found.
-    std::function<void(const state::SpanInfo&, Result<SharedBytes>)> receive;
+    /// Receives each span's region, or the damage that was found.
+    std::function<void(const state::SpanInfo&, Result<LoadedRegion>)> receive;
+    /// Compressed regions are delivered as they are stored, once they have been verified.
+    bool keeps_compressed = false;
   };
   /// Loads spans of one object, sorted by their first byte, with as few requests as it can. A
   /// distant footer is read only if a region does not pass without it. After an error, what was
