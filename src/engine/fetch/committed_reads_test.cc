@@ -178,6 +178,19 @@ TEST_F(CommittedReadsTest, a_reader_at_the_last_stable_offset_inside_a_merged_sp
   EXPECT_EQ(delivered(answer()), (Texts{"k=open", "k=behind"}));
 }
 
+TEST_F(CommittedReadsTest, a_reader_gets_past_merged_away_records_to_the_last_stable_offset) {
+  open_with_merges();
+  Writer x = writer("x");
+  Writer y = writer("y");
+  send(x, at_, {"x", "aborted"});
+  send(y, at_, {"y", "open"});
+  abort(x);
+  ASSERT_TRUE(becomes_one_span());
+  ASSERT_FALSE(state().has_aborted(at_));
+  ASSERT_EQ(info(at_).last_stable, Offset(1));
+  EXPECT_EQ(consume(at_), Texts{});
+}
+
 TEST_F(CommittedReadsTest, delete_records_past_an_open_transaction) {
   open();
   Writer w = writer("w");
