@@ -39,6 +39,16 @@ TEST(EngineOptionsTest, producers_expire_as_kafkas_option_says) {
             5s);
 }
 
+TEST(EngineOptionsTest, transactional_ids_expire_as_kafkas_options_say) {
+  const engine::MaintenanceOptions out =
+      maintenance_options(on("memory://"),
+                          {{"transactional.id.expiration.ms", "5000"},
+                           {"transaction.remove.expired.transaction.cleanup.interval.ms", "2000"}},
+                          1u << 30);
+  EXPECT_EQ(out.transactional_id_expiration, 5s);
+  EXPECT_EQ(out.transactional_id_expiration_check, 2s);
+}
+
 TEST(EngineOptionsTest, directories_are_fast_and_free) {
   engine::Options out = told(on("file:///tmp/x"));
   EXPECT_EQ(out.flush_interval_min, 0ms);

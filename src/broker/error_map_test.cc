@@ -19,6 +19,11 @@ constexpr Row all(K code) {
   return row;
 }
 
+constexpr Row except(Row row, ApiClass api, K code) {
+  row.at(static_cast<std::size_t>(api)) = code;
+  return row;
+}
+
 /// Only three classes tell one passing trouble from another.
 constexpr Row passing(K produce, K fetch, K admin) {
   return {produce,
@@ -80,6 +85,11 @@ const Case<R> kRefusals[] = {
     {R::unsupported_assignor, all(K::unsupported_assignor)},
     {R::limit_reached,
      passing(K::not_enough_replicas, K::kafka_storage_error, K::policy_violation)},
+    {R::unknown_transactional_id, all(K::invalid_producer_id_mapping)},
+    {R::not_in_transaction, all(K::invalid_txn_state)},
+    {R::invalid_transaction_state, all(K::invalid_txn_state)},
+    {R::transaction_too_large,
+     except(all(K::invalid_txn_state), ApiClass::transaction, K::coordinator_load_in_progress)},
 };
 
 const Case<E> kFailures[] = {
@@ -117,7 +127,8 @@ TEST(ErrorMap, every_refusal_has_its_row) {
     expect_row(c);
     seen.insert(c.key);
   }
-  EXPECT_EQ(seen.size(), static_cast<std::size_t>(R::group_exists) + 1) << "a row is missing";
+  EXPECT_EQ(seen.size(), static_cast<std::size_t>(R::transaction_too_large) + 1)
+      << "a row is missing";
 }
 
 TEST(ErrorMap, every_error_code_has_its_row) {

@@ -65,6 +65,14 @@ TEST(RequestLine, pipelined_changes_of_one_api_overlap_and_begin_in_order) {
   EXPECT_EQ(awaited({kCreate, kCreate}), "begin");
 }
 
+TEST(RequestLine, offsets_of_a_transaction_overlap_only_with_earlier_appends) {
+  const Request offsets{.api_key = 28, .order = Order::writes_beside_appends};
+  EXPECT_EQ(awaited({kProduce, offsets}), "begin");
+  EXPECT_EQ(awaited({kDelete, offsets}), "finish");
+  for (const Request& later : {kFetch, kProduce, kDelete, offsets})
+    EXPECT_EQ(awaited({offsets, later}), "finish");
+}
+
 TEST(RequestLine, a_slow_write_holds_back_requests_behind_finished_ones) {
   RequestLine line;
   const Place slow = line.add(kCreate);

@@ -14,15 +14,19 @@ using Response = wire::ApiVersionsResponse;
 
 Request request() { return {.client_software_name = "test", .client_software_version = "1.0"}; }
 
-TEST(ApiVersions, advertises_exactly_what_the_table_serves) {
+TEST(ApiVersions, advertises_the_table_but_for_transactions_which_this_engine_lacks) {
   Rig rig(handler_table());
+  rig.engine.level = FeatureLevel(2);
   auto client = rig.connect();
+  std::vector<std::int16_t> served;
+  for (const HandlerRow& row : handler_table().rows)
+    if (!row.needs_transactions) served.push_back(row.key);
   for (std::int16_t v = Request::kVersionMin; v <= Request::kVersionMax; ++v) {
     Response response = client.call<Response>(request(), v);
     EXPECT_EQ(response.error_code, 0);
-    ASSERT_EQ(response.api_keys.size(), handler_table().rows.size());
+    ASSERT_EQ(response.api_keys.size(), served.size());
     for (std::size_t i = 0; i < response.api_keys.size(); ++i)
-      EXPECT_EQ(response.api_keys[i].api_key, handler_table().rows[i].key);
+      EXPECT_EQ(response.api_keys[i].api_key, served[i]);
   }
 }
 
@@ -69,7 +73,7 @@ TEST(ApiVersions, advertises_the_features_whose_apis_are_served) {
   EXPECT_EQ(levels["metadata.version"], 33);
   EXPECT_EQ(levels["weir.version"], 1);
   EXPECT_EQ(levels.contains("group.version"), handler_table().find(68) != nullptr);
-  EXPECT_EQ(levels.contains("transaction.version"), handler_table().find(26) != nullptr);
+  EXPECT_FALSE(levels.contains("transaction.version"));
   EXPECT_EQ(response.finalized_features_epoch, 41) << "the folded position";
 }
 

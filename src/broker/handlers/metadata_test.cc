@@ -201,15 +201,13 @@ TEST_F(Metadata, describe_cluster_shows_racks_and_the_controller_is_the_answerin
   EXPECT_EQ(response.error_code, code(KafkaError::mismatched_endpoint_type));
 }
 
-TEST_F(Metadata, find_coordinator_for_many_keys_and_each_type) {
-  for (std::int8_t type : {0, 1}) {
-    auto response = client.call<wire::FindCoordinatorResponse>(
-        wire::FindCoordinatorRequest{.key_type = type, .coordinator_keys = {"a", "b"}}, 4);
-    ASSERT_EQ(response.coordinators.size(), 2u);
-    EXPECT_EQ(response.coordinators[1].key, "b");
-    EXPECT_EQ(response.coordinators[1].node_id, 1);
-    EXPECT_EQ(response.coordinators[1].host, "broker1");
-  }
+TEST_F(Metadata, find_coordinator_for_many_keys_for_one_and_for_an_unknown_type) {
+  auto response = client.call<wire::FindCoordinatorResponse>(
+      wire::FindCoordinatorRequest{.coordinator_keys = {"a", "b"}}, 4);
+  ASSERT_EQ(response.coordinators.size(), 2u);
+  EXPECT_EQ(response.coordinators[1].key, "b");
+  EXPECT_EQ(response.coordinators[1].node_id, 1);
+  EXPECT_EQ(response.coordinators[1].host, "broker1");
   auto old =
       client.call<wire::FindCoordinatorResponse>(wire::FindCoordinatorRequest{.key = "g"}, 0);
   EXPECT_EQ(old.error_code, 0);

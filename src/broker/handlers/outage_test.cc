@@ -1,14 +1,10 @@
 // What each API says while the store is away, and the client that the code was chosen for.
 #include "broker/error_map.h"
-#include "broker/handlers/testing/group_apis.h"
+#include "broker/handlers/testing/transaction_apis.h"
 #include "broker/testing/batches.h"
-#include "wire/init_producer_id.h"
-#include "wire/produce.h"
 
 namespace weir::broker::handlers {
 namespace {
-
-using K = KafkaError;
 
 /// A code that the protocol calls retriable, and a client that does not survive it in this API.
 struct Harm {
@@ -34,6 +30,15 @@ constexpr Harm kHarms[] = {
     {14, K::coordinator_not_available, "kafkajs loses a session time-out, Sarama gives up"},
     {22, K::coordinator_not_available, "Java's sender meets a NullPointerException"},
     {22, K::not_coordinator, "Java's sender meets a NullPointerException"},
+    {24, K::request_timed_out, "not all clients retry it in the APIs of transactions"},
+    {25, K::request_timed_out, "not all clients retry it in the APIs of transactions"},
+    {26, K::request_timed_out, "not all clients retry it in the APIs of transactions"},
+    {27, K::coordinator_load_in_progress, "Kafka's admin client gives up"},
+    {27, K::request_timed_out, "Kafka's admin client gives up"},
+    {28, K::concurrent_transactions, "Sarama does not know it here"},
+    {65, K::request_timed_out, "Kafka's admin client gives up"},
+    {66, K::request_timed_out, "Kafka's admin client gives up"},
+    {66, K::coordinator_not_available, "Kafka's admin client gives up"},
 };
 
 TEST(OutageCodes, no_passing_fault_is_told_in_a_code_that_harms_a_client) {
@@ -101,6 +106,29 @@ TEST_F(Outage, a_producer_is_told_to_wait_for_its_id_and_that_its_batch_may_stil
   const auto answer = client_->call<wire::ProduceResponse>(request, 9);
   EXPECT_EQ(answer.responses.at(0).partition_responses.at(0).error_code,
             code(K::request_timed_out));
+}
+
+using TransactionOutage = TransactionApis;
+
+TEST_F(TransactionOutage, each_call_is_told_to_wait_and_the_transaction_goes_on_afterwards) {
+  const Pair pair = init(kNoPair, 900'000).pair;
+  ASSERT_EQ(add(pair, {0}), Errors{K::none});
+  ASSERT_EQ(produce(pair, 0, kFirst), K::none);
+  log_.away = true;
+  EXPECT_EQ(add(pair, {1}), Errors{K::coordinator_load_in_progress});
+  EXPECT_EQ(add_offsets(pair), K::coordinator_load_in_progress);
+  EXPECT_EQ(commit_in(offsets_request(pair, 1), 3), K::coordinator_load_in_progress);
+  EXPECT_EQ(produce(pair, 1, kFirst), K::request_timed_out);
+  EXPECT_EQ(produce({pair.id + 1, 0}, 0, kFirst), K::not_enough_replicas) << "not 49, unproved";
+  EXPECT_EQ(write_marker(pair, {0}), Errors{K::not_leader_or_follower});
+  EXPECT_EQ(K(describe().error_code), K::coordinator_load_in_progress);
+  EXPECT_EQ(K(list({}).error_code), K::coordinator_load_in_progress);
+  EXPECT_EQ(finish(pair, kCommit, 4).error, K::coordinator_load_in_progress);
+  EXPECT_EQ(init_as({.transactional_id = "y", .transaction_timeout_ms = 1}).error,
+            K::coordinator_load_in_progress);
+  log_.away = false;
+  EXPECT_EQ(finish(pair, kCommit, 4).error, K::none);
+  EXPECT_EQ(describe().transaction_state, "CompleteCommit");
 }
 
 }  // namespace

@@ -135,8 +135,17 @@ TEST_F(Produce, batches_that_are_none_are_refused_by_reason) {
   SharedBytes old = SharedBytes::copy_of(make_batch().view());
   old.mutable_view()[16] = std::byte{1};
   EXPECT_EQ(send(old).error_code, code(KafkaError::invalid_record));
-  SharedBytes transactional = make_batch({.transactional = true});
-  EXPECT_EQ(send(transactional).error_code, code(KafkaError::invalid_txn_state));
+}
+
+TEST_F(Produce, an_engine_without_transactions_refuses_their_batches_and_says_so) {
+  rig.engine.level = FeatureLevel(2);
+  Request request = request_of("t", {});
+  request.transactional_id = "x";
+  request.topic_data[0].partition_data.push_back(
+      {0, BytesChain(make_batch({.transactional = true}))});
+  const auto row = produce_one(client, request);
+  EXPECT_EQ(row.error_code, code(KafkaError::invalid_txn_state));
+  EXPECT_EQ(row.error_message, "This kind of cluster has no transactions.");
 }
 
 TEST_F(Produce, zstd_below_version_seven_is_unsupported) {

@@ -45,10 +45,13 @@ class FakeEngine final : public api::Engine {
   std::size_t parked = 0;
   FeatureLevel level{1};
   std::optional<std::string> not_ready;
+  /// The engine has no transactions unless a test lends it some.
+  api::TransactionApi* lent_transactions = nullptr;
 
   rt::Loop& loop() override { return loop_; }
   const api::Catalog& catalog() const override { return state; }
   api::SecurityApi& security() override { return security_state; }
+  api::TransactionApi* transactions() override { return lent_transactions; }
   /// A test about groups supplies their implementation.
   api::GroupApi* group_api = nullptr;
   api::GroupApi& groups() override {

@@ -3,6 +3,8 @@
 
 #include "broker/handlers/testing/group_apis.h"
 #include "broker/testing/batches.h"
+#include "wire/add_offsets_to_txn.h"
+#include "wire/add_partitions_to_txn.h"
 #include "wire/alter_client_quotas.h"
 #include "wire/alter_configs.h"
 #include "wire/alter_partition_reassignments.h"
@@ -27,8 +29,10 @@
 #include "wire/describe_producers.h"
 #include "wire/describe_quorum.h"
 #include "wire/describe_topic_partitions.h"
+#include "wire/describe_transactions.h"
 #include "wire/describe_user_scram_credentials.h"
 #include "wire/elect_leaders.h"
+#include "wire/end_txn.h"
 #include "wire/expire_delegation_token.h"
 #include "wire/fetch.h"
 #include "wire/get_telemetry_subscriptions.h"
@@ -37,6 +41,7 @@
 #include "wire/list_config_resources.h"
 #include "wire/list_offsets.h"
 #include "wire/list_partition_reassignments.h"
+#include "wire/list_transactions.h"
 #include "wire/manage_rights.h"
 #include "wire/metadata.h"
 #include "wire/offset_for_leader_epoch.h"
@@ -45,8 +50,10 @@
 #include "wire/renew_delegation_token.h"
 #include "wire/sasl_authenticate.h"
 #include "wire/sasl_handshake.h"
+#include "wire/txn_offset_commit.h"
 #include "wire/unregister_broker.h"
 #include "wire/update_features.h"
+#include "wire/write_txn_markers.h"
 
 namespace weir::broker::handlers::rights_table {
 
@@ -57,6 +64,7 @@ template <class Part>
 std::int16_t first_error(const Part& part) {
   std::int16_t error = 0;
   if constexpr (requires { part.error_code; }) error = part.error_code;
+  if constexpr (requires { part.partition_error_code; }) error = part.partition_error_code;
   [[maybe_unused]] const auto search = [&](const auto& rows) {
     for (const auto& row : rows)
       if (error == 0) error = first_error(row);
@@ -70,6 +78,11 @@ std::int16_t first_error(const Part& part) {
   if constexpr (requires { part.topics; }) search(part.topics);
   if constexpr (requires { part.partitions; }) search(part.partitions);
   if constexpr (requires { part.partition_responses; }) search(part.partition_responses);
+  if constexpr (requires { part.markers; }) search(part.markers);
+  if constexpr (requires { part.transaction_states; }) search(part.transaction_states);
+  if constexpr (requires { part.results_by_partition; }) search(part.results_by_partition);
+  if constexpr (requires { part.results_by_topic_v3_and_below; })
+    search(part.results_by_topic_v3_and_below);
   return error;
 }
 
@@ -127,6 +140,40 @@ inline std::vector<Row> about_records() {
        Unless{"cluster_action cluster"}},
       {call<DescribeProducersResponse>(DescribeProducersRequest{.topics = {{"t", {0}}}}, 0),
        {"read topic t"}},
+  };
+}
+
+inline std::vector<Row> about_transactions() {
+  return {
+      {call<AddPartitionsToTxnResponse>(
+           AddPartitionsToTxnRequest{.v3_and_below_transactional_id = "x",
+                                     .v3_and_below_topics = {{"t", {0}}}},
+           3),
+       {"write transactional_id x", "write topic t"}},
+      {call<AddPartitionsToTxnResponse>(
+           AddPartitionsToTxnRequest{
+               .transactions = {{.transactional_id = "x", .topics = {{"t", {0}}}}}},
+           5),
+       {"cluster_action cluster"}},
+      {call<AddOffsetsToTxnResponse>(
+           AddOffsetsToTxnRequest{.transactional_id = "x", .group_id = "g"}, 4),
+       {"write transactional_id x", "read group g"}},
+      {call<TxnOffsetCommitResponse>(
+           TxnOffsetCommitRequest{.transactional_id = "x",
+                                  .group_id = "g",
+                                  .topics = {{.name = "t", .partitions = {{}}}}},
+           5),
+       {"write transactional_id x", "read group g", "read topic t"}},
+      {call<EndTxnResponse>(EndTxnRequest{.transactional_id = "x"}, 5),
+       {"write transactional_id x"}},
+      {call<WriteTxnMarkersResponse>(WriteTxnMarkersRequest{.markers = {{.topics = {{"t", {0}}}}}},
+                                     1),
+       {"cluster_action cluster"},
+       Unless{"alter cluster"}},
+      {call<DescribeTransactionsResponse>(DescribeTransactionsRequest{{"x"}}, 0),
+       {"describe transactional_id x"}},
+      // transaction_admin_test.cc shows what the list and a description leave out.
+      {call<ListTransactionsResponse>(ListTransactionsRequest{}, 2), {}},
   };
 }
 
@@ -263,8 +310,8 @@ inline std::vector<Row> about_security() {
 
 inline std::vector<Row> all_rows() {
   std::vector<Row> all;
-  for (const auto& rows :
-       {about_records(), about_topics(), about_groups(), about_the_cluster(), about_security()})
+  for (const auto& rows : {about_records(), about_transactions(), about_topics(), about_groups(),
+                           about_the_cluster(), about_security()})
     all.insert(all.end(), rows.begin(), rows.end());
   return all;
 }
