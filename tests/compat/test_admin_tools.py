@@ -63,6 +63,7 @@ class AdminTools(ToolCase):
                                 features("describe")))
         self.assertEqual(shown["metadata.version"], "4.4-IV2")
         self.assertEqual(shown["weir.version"], "2")
+        self.assertEqual(shown["transaction.version"], "2")
         self.assertIn("weir.version was upgraded to 2.", features("upgrade", "--feature", "weir.version=2"))
         refused = features("upgrade", "--feature", "weir.version=9", status=1)
         self.assertIn("Invalid update version 9 for feature weir.version", refused + self.complaint)

@@ -131,6 +131,7 @@ class Tools(ToolCase):
         self.assertEqual(re.findall(r"UNKNOWN\((\d+)\)", shown), ["10000"], "ManageRights is weir's only API of its own")
         for name, versions in {"Produce": "0 to 13", "Fetch": "4 to 18", "ListOffsets": "1 to 11", "Metadata": "0 to 13",
                                "ApiVersions": "0 to 5", "CreateTopics": "2 to 7", "InitProducerId": "0 to 5",
+                               "AddPartitionsToTxn": "0 to 5", "AddOffsetsToTxn": "0 to 4", "EndTxn": "0 to 5",
                                "DescribeConfigs": "1 to 4", "DescribeCluster": "0 to 2"}.items():
             self.assertEqual(served.get(name), versions, name)
 

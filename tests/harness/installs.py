@@ -23,22 +23,23 @@ KAFKA_VERSION = "4.4.0"
 CONNECT_VERSION = "4.3.1"  # the latest with the file connectors
 INSTALL_SECONDS_MAX = 600
 
-POM = f"""<project xmlns="http://maven.apache.org/POM/4.0.0">
+POM = """<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>weir.tests</groupId>
   <artifactId>clients</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
-    <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>{KAFKA_VERSION}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version>
-    </dependency>
-  </dependencies>
+{}  </dependencies>
 </project>
 """
+DEPENDENCY = """    <dependency>
+      <groupId>{}</groupId><artifactId>{}</artifactId><version>{}</version>
+    </dependency>
+"""
+LOGGER = "org.slf4j:slf4j-simple:1.7.36"
+FLINK = (*(f"org.apache.flink:flink-{part}:2.2.1" for part in ("clients", "streaming-java", "connector-base")),
+         "org.apache.flink:flink-connector-kafka:5.0.0-2.2")
 # kafkajs brings gzip; for the other codecs it is given these, all without native code.
 NODE_PACKAGES = ["kafkajs@2.2.4", "snappyjs@0.7.0", "lz4js@0.2.0", "zstd-codec@0.1.5"]
 PYTHON_PACKAGES = ["confluent-kafka==2.16.1"]
@@ -99,34 +100,41 @@ def _install(directory, content, commands, environment=None):
 
 def java(version=KAFKA_VERSION):
     """The class path of Kafka's tools and of our own Java programs; with another version, of that client alone."""
-    need("java", "openjdk-17-jre-headless")
-    need("javac", "openjdk-17-jdk-headless")
-    directory = _maven("java", POM)
+    directory = _maven("java", f"org.apache.kafka:kafka-tools:{KAFKA_VERSION}")
+    classes = _compile(directory, sorted(HERE.glob("agents/java/*.java")) + sorted(ROOT.glob("tests/kill/java/*.java")))
     if version == KAFKA_VERSION:
-        return f"{_compile(directory)}:{directory}/lib/*"
-    other = _maven(f"java-{version}", POM.replace("kafka-tools", "kafka-clients").replace(KAFKA_VERSION, version))
-    return ":".join(map(str, [_compile(directory), other / "lib/*", *directory.glob("lib/jackson-*.jar")]))
+        return f"{classes}:{directory}/lib/*"
+    other = _maven(f"java-{version}", f"org.apache.kafka:kafka-clients:{version}")
+    return ":".join(map(str, [classes, other / "lib/*", *directory.glob("lib/jackson-*.jar")]))
 
 
 def kafka_server():
     """The class path of Apache Kafka's own broker."""
-    need("java", "openjdk-17-jre-headless")
-    return f"{_maven('kafka-server', POM.replace('kafka-tools', 'kafka_2.13'))}/lib/*"
+    return f"{_maven('kafka-server', f'org.apache.kafka:kafka_2.13:{KAFKA_VERSION}')}/lib/*"
 
 
 def kafka_connect():
     """The class path of Kafka Connect with its file connectors."""
+    parts = [f"org.apache.kafka:connect-{part}:{CONNECT_VERSION}" for part in ("runtime", "file")]
+    return f"{_maven('kafka-connect', *parts)}/lib/*"
+
+
+def kafka_streams():
+    """The class path of Kafka Streams and of our application for it."""
+    directory = _maven("kafka-streams", f"org.apache.kafka:kafka-streams:{KAFKA_VERSION}")
+    return f"{_compile(directory, [ROOT / 'tests/transactions/java/WordCount.java'])}:{directory}/lib/*"
+
+
+def flink():
+    """The class path of Flink with its Kafka connector, and of our job for it."""
+    directory = _maven("flink", *FLINK)
+    return f"{_compile(directory, [ROOT / 'tests/transactions/java/FlinkCopy.java'])}:{directory}/lib/*"
+
+
+def _maven(name, *artifacts):
+    """A directory whose lib/ holds these artifacts (group:name:version), all that they depend on, and a logger."""
     need("java", "openjdk-17-jre-headless")
-    pom = POM.replace("kafka-tools", "connect-runtime").replace(KAFKA_VERSION, CONNECT_VERSION).replace("  </dependencies>", f"""\
-    <dependency>
-      <groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>{CONNECT_VERSION}</version>
-    </dependency>
-  </dependencies>""")
-    return f"{_maven('kafka-connect', pom)}/lib/*"
-
-
-def _maven(name, pom):
-    """A directory whose lib/ holds all that `pom` depends on."""
+    pom = POM.format("".join(DEPENDENCY.format(*artifact.split(":")) for artifact in (*artifacts, LOGGER)))
     directory = CLIENTS / name
     if not ((directory / "installed").exists() and (directory / "installed").read_text() == pom):
         maven = need("mvn", "maven")
@@ -137,9 +145,9 @@ def _maven(name, pom):
     return directory
 
 
-def _compile(directory):
+def _compile(directory, sources):
     """Our Java programs, compiled once per content."""
-    sources = sorted((HERE / "agents/java").glob("*.java")) + sorted((ROOT / "tests/kill/java").glob("*.java"))
+    need("javac", "openjdk-17-jdk-headless")
     digest = hashlib.sha256(b"\0".join(file.read_bytes() for file in sources)).hexdigest()[:16]
     classes = directory / f"classes-{digest}"
     with _locked(directory):
@@ -246,6 +254,18 @@ def go_build(name, sources, modules):
              [["rm", "-f", "go.mod"], ["go", "mod", "init", "agent"], ["go", "get", *modules],
               ["nice", "go", "build", "-mod=mod", "-buildvcs=false", "-ldflags=-s -w"]], {**os.environ, "GOFLAGS": ""})
     return str(directory / "agent")
+
+
+def franz_go_tests():
+    """The program that holds the tests of franz-go's package kgo, built from its module."""
+    need_go()
+    directory = CLIENTS / "franz-go-tests"
+    package = FRANZ_GO.replace("@", "/pkg/kgo@")
+    _install(directory, FRANZ_GO,
+             [["rm", "-f", "go.mod"], ["go", "mod", "init", "tests"], ["go", "get", "-t", package],
+              ["nice", "go", "test", "-c", "-vet=off", "-ldflags=-s -w", package.partition("@")[0]]],
+             {**os.environ, "GOFLAGS": ""})
+    return str(directory / "kgo.test")
 
 
 def go_agent(modules=GO_MODULES):

@@ -7,6 +7,7 @@ import sys
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 
 READ_SECONDS_MAX = 90
+PRODUCERS = {}
 
 
 def from_text(text):
@@ -35,14 +36,47 @@ async def resume(command):
     return {"offsets": offsets}
 
 
-OPERATIONS = {f.__name__: f for f in (produce, resume)}
+async def transaction(command):
+    """One step of a producer that lives from one command to the next (see harness/transactions.py)."""
+    producer = PRODUCERS.get(command["producer"])
+    match command["step"]:
+        case "open":
+            PRODUCERS[command["producer"]] = producer = AIOKafkaProducer(
+                bootstrap_servers=command["bootstrap"], transactional_id=command["id"],
+                transaction_timeout_ms=command["timeout_ms"])
+            await producer.start()
+        case "send":
+            await producer.begin_transaction()
+            for partition in range(command["partitions"]):
+                await producer.send_and_wait(command["topic"], command["value"].encode(), partition=partition)
+        case "end":
+            await (producer.commit_transaction() if command["commit"] else producer.abort_transaction())
+        case "close":
+            await producer.stop()
+        case step:
+            raise ValueError(f"no step {step}")
+    return {}
+
+
+async def read_committed(command):
+    values = []
+    async with AIOKafkaConsumer(bootstrap_servers=command["bootstrap"], isolation_level="read_committed",
+                                auto_offset_reset="earliest") as consumer:
+        consumer.assign([TopicPartition(command["topic"], command["partition"])])
+        while command["value"] not in values:
+            values.append((await asyncio.wait_for(consumer.getone(), READ_SECONDS_MAX)).value.decode())
+    return {"values": values}
+
+
+OPERATIONS = {f.__name__: f for f in (produce, resume, transaction, read_committed)}
 
 
 def main():
+    loop = asyncio.new_event_loop()
     for line in sys.stdin:
         command = json.loads(line)
         try:
-            answer = asyncio.run(OPERATIONS[command["op"]](command))
+            answer = loop.run_until_complete(OPERATIONS[command["op"]](command))
         except Exception as error:  # An answer must come, whatever it is.
             answer = {"error": type(error).__name__, "message": str(error)}
         print(json.dumps(answer), flush=True)

@@ -157,7 +157,50 @@ const offsets = command => withAdmin(command, async admin => ({
   forTime: await admin.fetchTopicOffsetsByTimestamp(command.topic, command.timestamp || 0),
 }))
 
-const OPERATIONS = { produce, consume, create_topic: createTopic, offsets }
+// Producers that live from one command to the next, each with its open transaction (see harness/transactions.py).
+const transactional = new Map()
+const STEPS = {
+  open: (its, command) => {
+    its.producer = client(command).producer({
+      transactionalId: command.id, transactionTimeout: command.timeout_ms, idempotent: true, maxInFlightRequests: 1,
+    })
+    return its.producer.connect()
+  },
+  send: async (its, { topic, value, partitions }) => {
+    its.transaction = await its.producer.transaction()
+    await its.transaction.send({ topic, messages: Array.from({ length: partitions }, (_, partition) => ({ partition, value })) })
+  },
+  end: (its, { commit }) => (commit ? its.transaction.commit() : its.transaction.abort()),
+  close: its => its.producer.disconnect(),
+}
+
+async function transaction(command) {
+  if (command.step === 'open') transactional.set(command.producer, {})
+  await STEPS[command.step](transactional.get(command.producer), command)
+  return {}
+}
+
+// It is the consumer that leaves out aborted records, so here a group is needed.
+async function readCommitted(command) {
+  const consumer = client(command).consumer({ groupId: command.group, readUncommitted: false, maxWaitTimeInMs: 100 })
+  const values = []
+  await consumer.connect()
+  try {
+    await consumer.subscribe({ topic: command.topic, fromBeginning: true })
+    await new Promise((resolve, reject) => consumer.run({
+      autoCommit: false,
+      eachMessage: async ({ partition, message }) => {
+        if (partition === command.partition) values.push(message.value.toString())
+        if (values.includes(command.value)) resolve()
+      },
+    }).catch(reject))
+    return { values }
+  } finally {
+    await consumer.disconnect()
+  }
+}
+
+const OPERATIONS = { produce, consume, create_topic: createTopic, offsets, transaction, read_committed: readCommitted }
 
 async function main() {
   for await (const line of readline.createInterface({ input: process.stdin })) {

@@ -6,6 +6,7 @@ import time
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from python_transactions import read_committed, transaction
 
 DELIVERY_SECONDS_MAX = 60
 READ_SECONDS_MAX = 90
@@ -133,7 +134,8 @@ def first_error(command):
     return {}
 
 
-OPERATIONS = {f.__name__: f for f in (first_error, produce, consume, resume, watermarks, create_topic, topics)}
+OPERATIONS = {f.__name__: f for f in (first_error, produce, consume, resume, watermarks, create_topic, topics, transaction,
+                                      read_committed)}
 
 
 def main():

@@ -1,5 +1,5 @@
 // Go's Kafka clients for the tests: one JSON command a line in, one JSON answer a line out (see harness/agents.py).
-// The argument names the client. All records of a command go to partition 0, and no offsets are told.
+// The argument names the client. All records of "produce" go to partition 0, and no offsets are told.
 package main
 
 import (
@@ -22,6 +22,11 @@ type command struct {
 	Op, Bootstrap, Topic, Codec string
 	Records                     []record
 	Security                    *security
+
+	Step, Producer, ID, Group, Source, Value string
+	Partition, Partitions                    int32
+	TimeoutMs                                int64 `json:"timeout_ms"`
+	Commit                                   bool
 }
 
 func withSarama(c command) error {
@@ -94,6 +99,9 @@ func main() {
 	produce := map[string]func(command) error{"sarama": withSarama, "kafka-go": withKafkaGo,
 		"kafka-go-conn": withKafkaGoConn, "franz-go": withFranzGo}[os.Args[1]]
 	first := map[string]func(command) ([]byte, error){"sarama": firstWithSarama, "franz-go": firstWithFranzGo}[os.Args[1]]
+	step := map[string]func(command) error{"sarama": stepWithSarama, "franz-go": stepWithFranzGo}[os.Args[1]]
+	committed := map[string]func(command) ([]string, error){"sarama": committedWithSarama,
+		"franz-go": committedWithFranzGo}[os.Args[1]]
 	commands, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	for {
 		var c command
@@ -102,9 +110,14 @@ func main() {
 		}
 		answer := map[string]any{"results": []any{}}
 		var err error
-		if c.Op == "first_value" {
+		switch c.Op {
+		case "first_value":
 			answer["value"], err = first(c)
-		} else {
+		case "transaction":
+			err = step(c)
+		case "read_committed":
+			answer["values"], err = committed(c)
+		default:
 			err = produce(c)
 		}
 		if err != nil {

@@ -33,6 +33,8 @@ public final class Agent {
         case "produce": return RecordOps.produce(command);
         case "consume": return RecordOps.consume(command);
         case "resume": return RecordOps.resume(command);
+        case "transaction": return TransactionOps.run(command);
+        case "read_committed": return TransactionOps.readCommitted(command);
         case "tool": return ToolOps.run(command);
         default: return AdminOps.run(command);
       }
