@@ -1,9 +1,12 @@
 """A Java application that a test starts, kills and starts again."""
+import signal
 import subprocess
+import time
 
 from harness.wait import Lines, until
 
 SECONDS_MAX = 120
+IN_FLIGHT_SECONDS = 0.1
 
 
 class Application:
@@ -42,6 +45,19 @@ class Application:
             assert found or status is None, f"{self._name} ended with status {status} before {what}; see {self._log}"
             return found
         return until(checked, SECONDS_MAX, what)
+
+    def pause_when(self, predicate, what):
+        """Leaves it paused in a state that lasts too short a time to be hit by a kill otherwise."""
+        def holds():
+            if not predicate():
+                return False
+            self._process.send_signal(signal.SIGSTOP)
+            time.sleep(IN_FLIGHT_SECONDS)
+            if predicate():
+                return True
+            self._process.send_signal(signal.SIGCONT)
+            return False
+        self.until(holds, what)
 
     def wait(self):
         """The exit status, once it has ended."""

@@ -16,7 +16,6 @@ VERDICTS = {
     "kafka": ("Fail on a single node of Apache Kafka 4.4.0 as well", False),
     "skips": ("Skip themselves in such a set-up, on Apache Kafka as well", False),
     "sign-in": ("Pass over SASL_SSL, and skip themselves without it", False),
-    "transactions": ("Need transactions, which are not built yet", False),
     "share": ("Need share groups, which are not built yet", False),
     "differs": ("Fail on weir because of a deliberate difference", False),
     "local": ("Need no broker, and are not run", False),

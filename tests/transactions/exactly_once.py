@@ -38,6 +38,14 @@ class ExactlyOnce(BrokerCase):
         time.sleep(self.random.uniform(0, 0.5))
         broker.start()
 
+    def kill_within_a_transaction(self, application, topic, with_broker):
+        application.pause_when(lambda: self.has_open_transaction(topic), "an open transaction")
+        if with_broker:
+            self.kill_broker(application)
+        else:
+            application.kill()
+        self.assertTrue(self.has_open_transaction(topic), "the kill has left no transaction open")
+
     def write(self, topic, partition, values):
         Kcat().run("-P", "-b", self.bootstrap, "-t", topic, "-p", str(partition), "-X", "enable.idempotence=true",
                    data="\n".join(values).encode())

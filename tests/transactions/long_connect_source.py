@@ -6,12 +6,11 @@ from exactly_once import ExactlyOnce
 from harness import connect, installs
 
 SECONDS_PER_LINE = 0.01
-KILLS_MAX = 8
 SETTINGS = {**connect.DISTRIBUTED, "exactly.once.source.support": "enabled", "scheduled.rebalance.max.delay.ms": 0,
             "session.timeout.ms": 4000, "heartbeat.interval.ms": 1000,
             # A worker starts by reading its offsets to their end, so it may have to wait for this time-out.
             "producer.transaction.timeout.ms": 15_000}
-# A transaction for each poll, which is the default, would be open for too short a time to be hit.
+# The default is a transaction for each poll of the file, which is open only for a moment.
 CONNECTOR = {"exactly.once.support": "required", "transaction.boundary": "interval", "transaction.boundary.interval.ms": "1500"}
 
 
@@ -37,23 +36,9 @@ class Source(ExactlyOnce):
         self.addCleanup(stop)
         return stop
 
-    def until_within_a_transaction(self):
-        """Waits for a commit, and for the records of a later transaction."""
-        before = len(self.followed)
+    def until_a_commit(self):
+        before = len(self.read("lines"))
         self.worker.until(lambda: len(self.followed) > before, "a commit")
-        self.worker.until(lambda: self.has_open_transaction("lines"), "an open transaction")
-
-    def kill_worker_within_a_transaction(self, with_broker):
-        for kills in range(1, KILLS_MAX + 1):
-            self.until_within_a_transaction()
-            if with_broker:
-                self.kill_broker(self.worker)
-            self.worker.kill()
-            hit = self.has_open_transaction("lines")
-            self.worker.start()
-            if hit:
-                return kills
-        self.fail(f"none of {KILLS_MAX} kills fell into a transaction")
 
     def test_each_line_arrives_once(self):
         self.start_brokers(1, "lines")
@@ -62,15 +47,21 @@ class Source(ExactlyOnce):
         self.followed = self.follow("lines")
         self.worker = connect.Worker(self, "ConnectDistributed", self.bootstrap, SETTINGS).start()
         self.worker.add("from-file", connect.source(path, "lines") | CONNECTOR)
-        kills = sum(self.kill_worker_within_a_transaction(with_broker) for with_broker in self.random.sample([False, True], 2))
-        self.until_within_a_transaction()
-        self.kill_broker()
+        for victim in self.random.sample(["broker", "worker", "both"], 3):
+            self.until_a_commit()
+            if victim == "broker":
+                self.worker.until(lambda: self.has_open_transaction("lines"), "an open transaction")
+                self.kill_broker()
+            else:
+                self.kill_within_a_transaction(self.worker, "lines", with_broker=victim == "both")
+                self.worker.start()
+        self.until_a_commit()
         stop_file()
         self.worker.until(lambda: {row.value for row in self.followed} >= set(self.lines), "all lines")
         self.worker.stop()
         rows = self.read_as_followed("lines", self.followed)
         self.assert_same(sorted(row.value for row in rows), sorted(self.lines), "the topic against the file")
-        self.report(f"{len(self.lines)} lines, {kills} kills of the worker")
+        self.report(f"{len(self.lines)} lines")
 
 
 if __name__ == "__main__":

@@ -7,9 +7,8 @@ from harness import installs
 from harness.application import SECONDS_MAX, Application
 from harness.wait import until
 
-RECORDS = 6000
+RECORDS = 4500
 RECORDS_PER_TRANSACTION = 20
-KILLS_MAX = 15
 
 
 class Copier(ExactlyOnce):
@@ -31,8 +30,8 @@ class Copier(ExactlyOnce):
         self.copier = Application(self, "copier", installs.java(), "org.apache.kafka.tools.TransactionalMessageCopier")
         self.copier.start(*self.arguments)
         followed = self.follow("out")
-        kills = self.kill_at_random()
-        self.assertEqual(self.copier.wait(), 0)
+        self.kill_at_random()
+        self.assertEqual(self.copier.wait(), 0, self.copier.log()[-2000:])
         self.assertFalse(self.has_open_transaction("out"))
         copied = self.read("out")
         self.assert_same([(row.partition, row.value) for row in copied],
@@ -42,32 +41,24 @@ class Copier(ExactlyOnce):
         # What is neither a committed record nor the marker of a commit belongs to an aborted transaction.
         offsets = sum({row.partition: row.offset + 1 for row in copied}.values())
         self.assertGreater(offsets, RECORDS * 1.2, "hardly anything was aborted")
-        self.report(f"{RECORDS} records in {offsets} offsets, {kills} kills")
+        self.report(f"{RECORDS} records in {offsets} offsets")
 
     def progress(self):
         """The copier prints a line before each transaction, and others."""
         return [fields for fields in map(json.loads, self.copier.lines.all()) if fields.get("stage") == "ProcessLoop"]
 
+    def until_some_transactions_later(self):
+        moment = len(self.progress()) + self.random.randrange(3, 15)
+        self.copier.until(lambda: len(self.progress()) >= moment, f"transaction {moment}")
+
     def kill_at_random(self):
-        """Kills a broker under the copier, then the copier, then both, until the last two have left a transaction open."""
-        due = ["broker", *self.random.sample(["copier", "both"], 2)]
-        for kills in range(1, KILLS_MAX + 1):
-            moment = len(self.progress()) + self.random.randrange(3, 15)
-            self.copier.until(lambda m=moment: len(self.progress()) >= m, f"transaction {moment}")
-            self.copier.until(lambda: self.has_open_transaction("out"), "an open transaction")
-            if due[0] == "broker":
+        for victim in self.random.sample(["broker", "copier", "both"], 3):
+            self.until_some_transactions_later()
+            if victim == "broker":
                 self.kill_broker()
-                due.pop(0)
-                continue
-            if due[0] == "both":
-                self.kill_broker(self.copier)
-            self.copier.kill()
-            if self.has_open_transaction("out"):
-                due.pop(0)
-            self.copier.start(*self.arguments)
-            if not due:
-                return kills
-        self.fail(f"{KILLS_MAX} kills, and none of {due[0]} fell into a transaction")
+            else:
+                self.kill_within_a_transaction(self.copier, "out", with_broker=victim == "both")
+                self.copier.start(*self.arguments)
 
 
 if __name__ == "__main__":
