@@ -216,13 +216,16 @@ def librdkafka_tests():
     """
     for command, package in (("npm", "npm"), ("make", "make"), ("g++", "g++"), ("pkg-config", "pkg-config")):
         need(command, package)
+    # Built without it, the tests that read statistics would skip themselves from then on.
+    if subprocess.run(["pkg-config", "--exists", "RapidJSON"]).returncode != 0:
+        raise unittest.SkipTest("no RapidJSON (Debian package rapidjson-dev)")
     java()
     directory = CLIENTS / "librdkafka"
     kafka = directory / "kafka"
     # Not clang: it refuses Debian's headers of RapidJSON, without which some tests skip themselves.
     environment = {**os.environ, "CC": "gcc", "CXX": "g++", "KAFKA_PATH": str(kafka)}
     make = ["nice", "make", "-j2", "-C"]
-    _install(directory, LIBRDKAFKA_PACKAGE, [
+    _install(directory, f"{LIBRDKAFKA_PACKAGE} with RapidJSON", [
         ["npm", "pack", "--silent", LIBRDKAFKA_PACKAGE],
         ["sh", "-ec", "rm -rf source kafka; mkdir source kafka; ln -s ../../java/lib kafka/libs; "
                       "ln -s ../../../../tests/librdkafka/bin kafka/bin; "

@@ -28,7 +28,9 @@ class ExactlyOnce(BrokerCase):
         self.brokers = [self.fleet.broker(options=set_options(SETTINGS)) for _ in range(count)]
         self.bootstrap = ",".join(broker.address for broker in self.brokers)
         for topic in topics:
-            subprocess.check_output([binary(), "topic", "create", topic, "--partitions", str(PARTITIONS), "-b", self.bootstrap])
+            made = subprocess.run([binary(), "topic", "create", topic, "--partitions", str(PARTITIONS), "-b", self.bootstrap],
+                                  capture_output=True, text=True)
+            self.assertEqual(made.returncode, 0, made.stderr)
 
     def kill_broker(self, *with_it):
         """Kills one of the brokers and, in random order, the applications named; then starts the broker again."""
