@@ -19,9 +19,11 @@ LINES_PER_PORTION = 600
 WORDS_PER_LINE = 5
 WORDS_PER_PORTION = LINES_PER_PORTION * WORDS_PER_LINE
 VOCABULARY = 50
-KILLS_MAX = 12
-SETTINGS = {"application.id": "words", "processing.guarantee": "exactly_once_v2", "commit.interval.ms": 100,
+KILLS_MAX = 30
+SETTINGS = {"application.id": "words", "processing.guarantee": "exactly_once_v2", "commit.interval.ms": 200,
             "statestore.cache.max.bytes": 0, "reconnect.backoff.max.ms": 200,
+            # By default the records of so short a transaction reach the broker only just before its commit.
+            "producer.linger.ms": 5,
             # A static member takes the place of its killed self without waiting for a time-out.
             "main.consumer.group.instance.id": "only"}
 

@@ -16,7 +16,7 @@ import org.apache.kafka.streams.kstream.Produced;
  */
 public final class WordCount {
   /** A test needs time to kill it in the middle of little input. */
-  private static final long NANOSECONDS_PER_LINE = 2_000_000;
+  private static final long NANOSECONDS_PER_COUNT = 400_000;
 
   private WordCount() {}
 
@@ -27,12 +27,12 @@ public final class WordCount {
     }
     StreamsBuilder builder = new StreamsBuilder();
     builder.stream("lines", Consumed.with(Serdes.String(), Serdes.String()))
-        .peek((key, line) -> LockSupport.parkNanos(NANOSECONDS_PER_LINE))
         .flatMapValues(line -> List.of(line.split(" ")))
         .groupBy((key, word) -> word, Grouped.with(Serdes.String(), Serdes.String()))
         .count()
         .toStream()
         .peek((word, count) -> System.out.println(word + " " + count))
+        .peek((word, count) -> LockSupport.parkNanos(NANOSECONDS_PER_COUNT))
         .mapValues(count -> count.toString())
         .to("counts", Produced.with(Serdes.String(), Serdes.String()));
     KafkaStreams streams = new KafkaStreams(builder.build(), settings);
