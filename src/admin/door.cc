@@ -69,11 +69,16 @@ rt::Task<std::optional<http::Response>> Door::refusal(const http::Request& reque
   if (is_open || access != PageAccess::users) co_return std::nullopt;
   std::optional<Visitor> visitor = visitor_of(request);
   Verdict verdict = Verdict::wrong_password;
-  if (visitor) verdict = co_await judge(std::move(*visitor));
+  const bool must_alter = path == "/debug/transactions";
+  if (visitor) {
+    visitor->must_alter = must_alter;
+    verdict = co_await judge(std::move(*visitor));
+  }
   switch (verdict) {
     case Verdict::admitted: co_return std::nullopt;
     case Verdict::no_right:
-      co_return forbidden("this page needs the right to describe the cluster");
+      co_return forbidden(must_alter ? "this page needs the right to alter the cluster"
+                                     : "this page needs the right to describe the cluster");
     case Verdict::unavailable:
       co_return http::Response{.status = 503, .body = "passwords cannot be checked now\n"};
     case Verdict::wrong_password: break;

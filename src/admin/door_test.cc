@@ -26,7 +26,15 @@ int status_of(const Door& door, std::string path, Headers headers = {}) {
 
 rt::Task<Verdict> judge(Visitor visitor) {
   if (visitor.password.reveal() != "a:b") co_return Verdict::wrong_password;
-  co_return visitor.user == "admin" ? Verdict::admitted : Verdict::no_right;
+  const bool may = visitor.user == "admin" || (visitor.user == "viewer" && !visitor.must_alter);
+  co_return may ? Verdict::admitted : Verdict::no_right;
+}
+
+TEST(Door, the_page_that_names_topics_needs_more_than_the_others) {
+  const Door door{.access = PageAccess::users, .judge = judge};
+  const std::string viewer = "Basic dmlld2VyOmE6Yg==";
+  EXPECT_EQ(status_of(door, "/debug/state", {{"authorization", viewer}}), 200);
+  EXPECT_EQ(status_of(door, "/debug/transactions", {{"authorization", viewer}}), 403);
 }
 
 TEST(Door, on_loopback_answers_only_to_its_own_names) {

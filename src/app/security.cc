@@ -80,11 +80,11 @@ rt::Task<admin::Verdict> Security::judge(admin::Visitor visitor) {
   broker::RequestContext context(connection, uncounted);
   context.api_key = -1;
   context.arrived = loop.now();
-  constexpr auth::Operation kNeeded = auth::Operation::describe;
+  const auto needed = visitor.must_alter ? auth::Operation::alter : auth::Operation::describe;
   const auth::Resource cluster = auth::Resource::cluster();
-  if (authorizer_.allows(context, kNeeded, cluster)) co_return admin::Verdict::admitted;
-  audit_.denied(context, kNeeded, cluster,
-                [&] { return authorizer_.rule(context, kNeeded, cluster); });
+  if (authorizer_.allows(context, needed, cluster)) co_return admin::Verdict::admitted;
+  audit_.denied(context, needed, cluster,
+                [&] { return authorizer_.rule(context, needed, cluster); });
   co_return admin::Verdict::no_right;
 }
 

@@ -63,12 +63,12 @@ void fill(const TopicView& view, api::ConsumerGroupDescription& found,
   }
 }
 
+/// Topics that only an expression has matched are left out silently. A refusal would tell anybody
+/// with a group of their own which names exist.
 bool names_forbidden_topic(const TopicView& view, const api::ConsumerGroupDescription& group) {
   const auto forbidden = [&](TopicKey key) { return view.find(key).finding == Finding::forbidden; };
   return std::ranges::any_of(group.members, [&](const api::ConsumerMemberDescription& member) {
-    return std::ranges::any_of(member.topics, forbidden) ||
-           std::ranges::any_of(member.assigned, forbidden, &api::PartitionRef::topic) ||
-           std::ranges::any_of(member.target, forbidden, &api::PartitionRef::topic);
+    return std::ranges::any_of(member.topics, forbidden);
   });
 }
 

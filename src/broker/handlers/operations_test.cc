@@ -213,6 +213,10 @@ TEST_F(Operations, an_expression_assigns_no_topic_that_may_not_be_described) {
   const auto answer = client_->call<ConsumerGroupHeartbeatResponse>(joining, 1);
   ASSERT_EQ(answer.assignment.value().topic_partitions.size(), 1u);
   EXPECT_EQ(answer.assignment->topic_partitions[0].topic_id, open);
+  const ConsumerGroupDescribeRequest request{.group_ids = {"g"}};
+  const auto group = client_->call<ConsumerGroupDescribeResponse>(request, 1).groups.at(0);
+  EXPECT_EQ(group.error_code, 0) << "a refusal would show that a hidden topic matches";
+  EXPECT_EQ(group.members.at(0).target_assignment.topic_partitions.size(), 1u);
 }
 
 TEST_F(Operations, a_consumer_group_is_not_described_if_one_of_its_topics_may_not_be) {

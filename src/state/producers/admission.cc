@@ -59,6 +59,18 @@ void keep_resume_points(FoldContext& context, Slot first, Sequences::Links Seque
   });
 }
 
+/// A transactional run can repeat only what its transaction holds. Sequences that plain batches or
+/// an earlier transaction have used would be acknowledged, and their records never committed.
+bool repeats_foreign_records(const Tables& tables, Slot partition, const ProducerRun& run,
+                             const ItemOutcome& checked) {
+  const bool is_placed = checked.refusal == api::Refusal::duplicate;
+  if (run.transaction == kNoTransaction ||
+      (!is_placed && checked.refusal != api::Refusal::duplicate_forgotten))
+    return false;
+  const std::optional<Offset> first = tables.open_partitions.first_of(run.producer, partition);
+  return !first || (is_placed && checked.value < first->value);
+}
+
 /// Forgets the longest idle producer, or passes over it if its transaction is open.
 void displace_one(FoldContext& context, std::uint64_t& uses) {
   ProducerTable& producers = context.tables.producers;
@@ -77,6 +89,8 @@ ItemOutcome admission_of(const Tables& tables, Slot partition, const ProducerRun
     return {refusal, 0};
   const Partition& target = tables.partitions[partition];
   const ItemOutcome checked = tables.producers.check(partition, run, records, target.end());
+  if (repeats_foreign_records(tables, partition, run, checked))
+    return {api::Refusal::out_of_order_sequence, 0};
   if (checked.refusal != api::Refusal::unknown_producer) return checked;
   if (may_resume(tables, target.ref(), run)) return {api::Refusal::none, target.end().value};
   if (run.transaction == kAnyTransaction) return {api::Refusal::out_of_order_sequence, 0};

@@ -231,6 +231,16 @@ TEST_F(Transactions, a_plain_run_cannot_enter_its_producers_transaction) {
   EXPECT_EQ(info(1).last_stable, Offset(1));
 }
 
+TEST_F(Transactions, a_run_is_never_taken_for_a_repeat_of_records_outside_its_transaction) {
+  write(pair_, 0, 0, kNoTransaction);
+  EXPECT_EQ(write(pair_, 0, 0).refusal, Refusal::out_of_order_sequence);
+  const std::uint64_t aborted = begin(pair_);
+  EXPECT_EQ(write(pair_, 0, 1, aborted).refusal, Refusal::none);
+  EXPECT_EQ(write(pair_, 0, 0, aborted).refusal, Refusal::out_of_order_sequence);
+  end(pair_, false, EndedBy::first_protocol);
+  EXPECT_EQ(write(pair_, 0, 1, begin(pair_)).refusal, Refusal::out_of_order_sequence);
+}
+
 TEST_F(Transactions, late_commands_of_the_first_protocol_do_not_touch_the_next_transaction) {
   const std::uint64_t first = begin(pair_);
   const auto commit = end_command(pair_, true, EndedBy::first_protocol);
