@@ -1,6 +1,6 @@
 # weir_sim: the simulation of a whole cluster (tests/sim), and the tests of its parts.
 
-file(GLOB WEIR_SIM_SOURCES CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/tests/sim/*.cc")
+file(GLOB_RECURSE WEIR_SIM_SOURCES CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/tests/sim/*.cc")
 set(WEIR_SIM_TESTS ${WEIR_SIM_SOURCES})
 list(FILTER WEIR_SIM_TESTS INCLUDE REGEX "_test\\.cc$")
 list(FILTER WEIR_SIM_TESTS EXCLUDE REGEX "/goals_test\\.cc$")

@@ -101,10 +101,23 @@ Teamwork Cluster::teamwork() const {
   return sum;
 }
 
-void Cluster::gone(Broker& broker, bool silently) {
-  if (broker.process) teamwork_of_the_dead_.add(broker.process->metrics());
-  broker.node = nullptr;
+Tally Cluster::tally() const {
+  Tally sum = tally_of_the_dead_;
+  for (const Broker& broker : brokers_)
+    if (broker.process) sum.add(broker.process->metrics());
+  return sum;
+}
+
+void Cluster::retire(Broker& broker) {
+  if (!broker.process) return;
+  teamwork_of_the_dead_.add(broker.process->metrics());
+  tally_of_the_dead_.add(broker.process->metrics());
   broker.process = nullptr;
+}
+
+void Cluster::gone(Broker& broker, bool silently) {
+  retire(broker);
+  broker.node = nullptr;
   for (std::weak_ptr<Waiting>& weak : std::exchange(broker.waiting, {})) {
     if (silently || world_.random().below(4) == 0) continue;
     world_.after(draw_latency(), nullptr, [weak] {
@@ -144,7 +157,7 @@ void Cluster::stop(std::size_t index, Duration bound) {
       Broker& b = brokers_[index];
       if (!b.node || b.generation != generation) return;
       if (b.process->stopped() && b.node->running() == 0) {
-        teamwork_of_the_dead_.add(std::exchange(b.process, nullptr)->metrics());
+        retire(b);
         b.node->exit();
         gone(b, false);
       } else if (last) {

@@ -21,6 +21,7 @@
 #include "tests/sim/faulty_mesh.h"
 #include "tests/sim/s3_bucket.h"
 #include "tests/sim/teamwork.h"
+#include "tests/sim/transactions/tally.h"
 #include "tests/sim/weather.h"
 
 namespace weir::sim {
@@ -77,8 +78,9 @@ class Cluster {
   Weather& weather() { return weather_; }
   void clear_weather() { weather_ = options_.fair_weather; }
   MessageWeather& messages() { return messages_; }
-  /// Sums up all processes so far, the dead ones too.
+  /// These sum up all processes so far, the dead ones too.
   Teamwork teamwork() const;
+  Tally tally() const;
   S3Bucket& bucket() { return bucket_; }
   /// Adds an event to the trace, and to the log lines.
   void note(const char* what, std::uint64_t value);
@@ -150,6 +152,8 @@ class Cluster {
   };
   void inspect(Broker& broker);
   void report_starts(const state::State& state);
+  /// Keeps the counts of the broker's process, which is about to end.
+  void retire(Broker& broker);
   void gone(Broker& broker, bool silently);
   engine::Options engine_options(std::size_t index) const;
 
@@ -159,6 +163,7 @@ class Cluster {
   Weather weather_;
   MessageWeather messages_;
   Teamwork teamwork_of_the_dead_;
+  Tally tally_of_the_dead_;
   CanaryAnswers answers_;
   const rt::Clock* true_clock_ = nullptr;
   bool right_time_marked_ = false;

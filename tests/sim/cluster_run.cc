@@ -5,6 +5,7 @@
 #include "tests/sim/maintenance.h"
 #include "tests/sim/maintenance_canaries.h"
 #include "tests/sim/set_up.h"
+#include "tests/sim/transactions/scene.h"
 #include "tests/sim/trials.h"
 
 namespace weir::sim {
@@ -312,6 +313,16 @@ Report ClusterRun::report() {
   report.records_sent = checker_.records_sent();
   report.records_acknowledged = checker_.records_acknowledged();
   report.records_read = checker_.records_read();
+  if (scene_) {
+    report.transactions = cluster_->tally();
+    report.transactions.add(scene_->tally);
+    for (const Transaction& transaction : scene_->history.transactions())
+      for (const Transaction::Record& record : transaction.records) {
+        ++report.records_sent;
+        report.records_acknowledged += record.offset.value >= 0 ? 1 : 0;
+        report.records_read += record.delivered ? 1 : 0;
+      }
+  }
   report.faults = nemesis_->faults();
   report.faults_by_kind = nemesis_->by_kind();
   if (cluster_->options().links) report.teamwork = teamwork_under_faults_;
@@ -323,6 +334,10 @@ Report ClusterRun::report() {
 }
 
 Report ClusterRun::run() {
+  if (options_.workload == Workload::transactions) {
+    run_transactions();
+    return report();
+  }
   begin();
   const bool weather = options_.workload == Workload::weather;
   if (checker_.findings().empty() && weather && !cluster_->options().life) run_trial();

@@ -21,6 +21,9 @@
 
 namespace weir::sim {
 
+class Service;
+struct Scene;
+
 class ClusterRun {
  public:
   explicit ClusterRun(const RunOptions& options);
@@ -37,6 +40,12 @@ class ClusterRun {
   void run_trial();
   void weather_storm();
   void recover();
+  void run_transactions();
+  /// These and `expect` return whether the run is without findings so far.
+  bool settle_transactions(const std::vector<Service*>& writers, const std::vector<Client*>& copiers);
+  bool read_transactions();
+  /// Reports that the cluster is stuck, unless something has `happened`.
+  bool expect(bool happened, const std::string& what);
   /// Clients end what they have begun.
   void end(const std::vector<Client*>& clients);
   /// Once the faults are over, the brokers must find back to working together in every way.
@@ -84,6 +93,7 @@ class ClusterRun {
   Caller* admin_caller_ = nullptr;
   Admin* admin_ = nullptr;
   Committer* committer_ = nullptr;
+  Scene* scene_ = nullptr;
   std::vector<rt::sim::SimNode*> kafka_nodes_;
   std::vector<Client*> clients_running_;
   std::vector<Member*> members_;

@@ -36,13 +36,29 @@ Duration Nemesis::strike() {
     case 4: pause_one(any_broker(), 12s); break;
     case 5: stop_one(any_broker()); break;
     case 6: files ? power_loss() : bad_weather(); break;
-    case 7: partition(); break;
+    case 7: partition(any_broker()); break;
     case 8: clock_jump(); break;
     case 9: full_disk(); break;
     case 10: vanish_one(any_broker()); break;
     default: files ? bad_disk() : bad_weather(); break;
   }
   return between(random_, 300ms, 4s);
+}
+
+void Nemesis::ambush_request(std::size_t broker) {
+  const Duration delay = between(random_, 0ms, pick<Duration>(random_, {1ms, 5ms, 100ms}));
+  cluster_.world().after(delay, nullptr, [this, broker] {
+    if (mended_) return;
+    const bool files = cluster_.options().backend == Backend::files;
+    switch (random_.below(8)) {
+      case 0: return kill_one(broker);
+      case 1: return partition(broker);
+      case 2:
+      case 3:
+      case 4: return files ? pause_one(broker, 3s) : cut_off_store(broker, 3s);
+      default: return pause_one(broker, 3s);
+    }
+  });
 }
 
 void Nemesis::kill_one(std::size_t broker) {
@@ -114,8 +130,7 @@ void Nemesis::power_loss() {
   for (std::size_t i = 0; i < cluster_.size(); ++i) start_later(i, between(random_, 500ms, 4s));
 }
 
-void Nemesis::partition() {
-  std::size_t broker = any_broker();
+void Nemesis::partition(std::size_t broker) {
   note("partition", broker);
   cluster_.cut(broker);
   cluster_.world().after(between(random_, 100ms, 8s), nullptr,

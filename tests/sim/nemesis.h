@@ -22,6 +22,8 @@ class Nemesis {
   Duration strike();
   /// Like `strike`, with faults that outlast real deadlines and sessions.
   Duration strike_slowly();
+  /// Hits a broker while it works on a request that a client is sending now.
+  void ambush_request(std::size_t broker);
   /// Tells whether a stranger's connection to a peer port is still open.
   bool strangers_wait() const { return strangers_ && strangers_->running() > 0; }
   /// Mends everything: brokers run, nothing is cut, the weather is fair.
@@ -38,7 +40,7 @@ class Nemesis {
   void restart_first();
   void stop_one(std::size_t broker);
   void power_loss();
-  void partition();
+  void partition(std::size_t broker);
   void vanish_one(std::size_t broker);
   void bad_network(const std::string& caller, const std::string& broker);
   void clock_jump();
@@ -54,7 +56,7 @@ class Nemesis {
   void lay_ambush();
   void hit(std::size_t broker);
   void bad_messages();
-  void cut_off_store(std::size_t broker);
+  void cut_off_store(std::size_t broker, Duration time_max);
   void send_strangers();
   /// Starts the broker after a delay, unless it runs by then.
   void start_later(std::size_t broker, Duration after);

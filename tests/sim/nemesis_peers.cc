@@ -17,7 +17,7 @@ Duration Nemesis::strike_peers() {
     case 7: lay_ambush(); break;
     case 8:
     case 9: bad_messages(); break;
-    case 10: cut_off_store(any_broker()); break;
+    case 10: cut_off_store(any_broker(), 10s); break;
     default: send_strangers(); break;
   }
   // Brokers avoid a peer that has failed for seconds, so some pauses let them come back to it.
@@ -72,7 +72,7 @@ void Nemesis::hit(std::size_t broker) {
     case 1: return kill_one(broker);
     case 2: return vanish_one(broker);
     case 3: return stop_one(broker);
-    case 4: return cut_off_store(broker);
+    case 4: return cut_off_store(broker, 10s);
     case 5: break;
     default: return pause_one(broker, pick<Duration>(random_, {1s, cluster_.options().engine.session_timeout + 3s}));
   }
@@ -107,12 +107,12 @@ void Nemesis::bad_messages() {
                          [&weather] { weather = {.ambush = std::move(weather.ambush)}; });
 }
 
-void Nemesis::cut_off_store(std::size_t broker) {
+void Nemesis::cut_off_store(std::size_t broker, Duration time_max) {
   note("cut off from the store", broker);
   const std::string& host = cluster_.host(broker);
   cluster_.weather().cut_off[host] =
       pick(random_, {Fate::refused, Fate::request_lost, Fate::reply_lost, Fate::late});
-  cluster_.world().after(between(random_, 500ms, 10s), nullptr,
+  cluster_.world().after(between(random_, 500ms, time_max), nullptr,
                          [this, host] { cluster_.weather().cut_off.erase(host); });
 }
 

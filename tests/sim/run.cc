@@ -9,8 +9,8 @@ namespace weir::sim {
 
 namespace {
 /// In the order of `Workload`.
-constexpr std::array<std::string_view, 6> kWorkloads{"engine", "broker", "maintenance", "groups",
-                                                     "weather", "peers"};
+constexpr std::array<std::string_view, 7> kWorkloads{"engine", "broker", "maintenance", "groups",
+                                                     "weather", "peers", "transactions"};
 }  // namespace
 
 std::optional<Workload> workload_named(std::string_view name) {
@@ -39,6 +39,7 @@ std::string to_text(const Report& report) {
                 report.findings.size());
   std::string text = line;
   if (report.teamwork != Teamwork()) text += report.teamwork.text();
+  if (report.transactions != Tally()) text += report.transactions.text();
   for (const Finding& finding : report.findings)
     text += "  " + std::string(to_string(finding.kind)) + ": " + finding.text + "\n";
   return text;

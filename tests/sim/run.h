@@ -11,6 +11,7 @@
 #include "tests/sim/checker.h"
 #include "tests/sim/limits.h"
 #include "tests/sim/teamwork.h"
+#include "tests/sim/transactions/tally.h"
 
 namespace weir::sim {
 
@@ -21,6 +22,7 @@ enum class Workload : std::uint8_t {
   groups,       // as engine, and members of a group beside the writers and readers
   weather,      // as maintenance, with few clients, real deadlines, long faults and wrong clocks
   peers,        // five brokers in three zones that work together, with groups and maintenance
+  transactions,  // transactional applications on engines, with maintenance
 };
 std::optional<Workload> workload_named(std::string_view name);
 std::string_view to_string(Workload workload);
@@ -44,6 +46,7 @@ struct Report {
   std::map<std::string, std::uint64_t> faults_by_kind;
   /// This covers the time of the faults.
   Teamwork teamwork;
+  Tally transactions;
   double virtual_seconds = 0;
   std::uint64_t trace_hash = 0;
   std::vector<Finding> findings;

@@ -110,6 +110,31 @@ void draw_peers(ClusterOptions& cluster, rt::Random& random) {
   engine.snapshot_interval_min = 3s;
 }
 
+/// A third of the seeds have the limits and the beat of S3, and half of all have links.
+void draw_transactions(ClusterOptions& cluster, rt::Random& random) {
+  cluster.backend =
+      pick(random, {Backend::files, Backend::files, Backend::memory_log, Backend::object_log, Backend::object_log, Backend::s3});
+  engine::Options& engine = cluster.engine;
+  if (cluster.backend == Backend::s3 || (cluster.backend == Backend::object_log && random.below(2) == 0)) {
+    engine = production_limits(cluster.backend);
+    engine.inline_bytes = pick<std::size_t>(random, {300, engine.inline_bytes});
+    engine.session_timeout = 9s;
+    cluster.fair_weather.latency_max = pick<Duration>(random, {10ms, 60ms});
+  } else {
+    cluster.fair_weather.latency_max = pick<Duration>(random, {3ms, 30ms});
+  }
+  engine.feature_level = FeatureLevel(api::kFeatureLevelNewest);
+  cluster.raises_level = false;
+  cluster.rest_max = 500ms;
+  engine::MaintenanceOptions& jobs = engine.maintenance = draw_brisk_maintenance(random);
+  jobs.merge_interval = pick<Duration>(random, {1s, 3s});
+  jobs.compaction_interval = 2s;
+  if (random.below(3) == 0) jobs.producer_expiration = jobs.producer_expiration_check = 2s;
+  engine.snapshot_entries = pick<std::uint64_t>(random, {20, 60});
+  engine.snapshot_interval_min = 3s;
+  cluster.links = random.below(2) == 0;
+}
+
 /// This draws nothing, so the seeds that tests/canaries names for `weather` stay as they are.
 bool has_links(const RunOptions& options) {
   constexpr std::uint64_t kWeatherSeedsKept = 120;
@@ -163,6 +188,7 @@ ClusterOptions draw_cluster(const RunOptions& options, rt::Random& random) {
     cluster.engine.feature_level = FeatureLevel(cluster.raises_level ? 1 : api::kFeatureLevelNewest);
   }
   cluster.links = cluster.brokers > 1 && has_links(options);
+  if (options.workload == Workload::transactions) draw_transactions(cluster, random);
   if (cluster.links) cluster.zones = options.workload == Workload::peers ? 3 : random.below(3);
   return cluster;
 }
@@ -217,6 +243,7 @@ std::string to_text(const ClusterOptions& cluster) {
     text += ", a clock off by " + std::to_string(cluster.start_clock_error / 1min) + " min";
   if (cluster.flaws.ignores_checksums) text += ", checksums ignored";
   if (engine.maintenance.retention_check >= 1min) text += ", maintenance as in production";
+  if (engine.beat.on) text += ", a beat";
   if (cluster.life) text += ", short lives";
   return text;
 }

@@ -18,6 +18,7 @@
 
 #include "tests/sim/children.h"
 #include "tests/sim/run.h"
+#include "tests/sim/transactions/limits.h"
 
 namespace weir::sim {
 namespace {
@@ -34,7 +35,7 @@ struct Arguments {
 
 constexpr std::string_view kUsage =
     "usage: weir_sim [--seed N | --seeds A..B] [--jobs J] [--twice] [--canary NAME | --canaries]\n"
-    "                [--workload engine|broker|groups|maintenance|weather|peers]\n"
+    "                [--workload engine|broker|groups|maintenance|weather|peers|transactions]\n"
     "                [--list-canaries] [--records N] [--verbose]\n";
 
 std::optional<std::uint64_t> number(std::string_view text) {
@@ -108,6 +109,7 @@ std::string replay_command(const Arguments& arguments, std::uint64_t seed) {
 int run_seeds(const Arguments& arguments) {
   std::uint64_t failed = 0, records = 0;
   Teamwork teamwork;
+  Tally transactions;
   bool many = arguments.last > arguments.first;
   std::vector<Job> jobs;
   for (std::uint64_t seed = arguments.first; seed <= arguments.last; ++seed) {
@@ -118,6 +120,7 @@ int run_seeds(const Arguments& arguments) {
   run_jobs(jobs, arguments.jobs, [&](const Job& job, const Ended& ended) {
     records += ended.records;
     teamwork.add(ended.text);
+    transactions.add(ended.text);
     if (!many || ended.failed()) std::printf("%s", ended.text.c_str());
     std::fflush(stdout);
     if (!ended.failed()) return;
@@ -128,10 +131,14 @@ int run_seeds(const Arguments& arguments) {
     std::fflush(stdout);
   });
   if (many && teamwork != Teamwork()) std::printf("%s", teamwork.text().c_str());
+  if (many && transactions != Tally()) std::printf("%s", transactions.text().c_str());
+  const bool is_blind = arguments.run.workload == Workload::transactions &&
+                        jobs.size() >= kSeedsForEveryCase && !transactions.missing().empty();
+  if (is_blind) std::printf("FAILED: no seed reached %s\n", transactions.missing().c_str());
   if (many)
     std::printf("%zu seeds, %llu records, %llu failed\n", jobs.size(),
                 static_cast<unsigned long long>(records), static_cast<unsigned long long>(failed));
-  return failed == 0 ? 0 : 1;
+  return failed == 0 && !is_blind ? 0 : 1;
 }
 
 /// A canary is caught if one of its violations is found within a few seeds.

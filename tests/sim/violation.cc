@@ -36,6 +36,13 @@ std::string_view to_string(Violation kind) {
     case Violation::committed_twice: return "committed twice";
     case Violation::expired_alive: return "expired alive";
     case Violation::torn_output: return "torn output";
+    case Violation::dirty_read: return "dirty read";
+    case Violation::aborted_read: return "aborted read";
+    case Violation::torn_transaction: return "torn transaction";
+    case Violation::wrong_last_stable: return "wrong last stable offset";
+    case Violation::zombie_served: return "zombie served";
+    case Violation::wrong_sum: return "wrong sum";
+    case Violation::cycle: return "cycle";
   }
   return "?";
 }

@@ -42,6 +42,14 @@ enum class Violation : std::uint8_t {
   committed_twice,  // a position was committed twice with success
   torn_output,      // an offset without the output that was committed with it
   expired_alive,    // a member or broker that gave signs of life was put out as silent
+  // Transactions: transactions/README.md.
+  dirty_read,         // a record was read before anybody asked to commit it
+  aborted_read,       // a record of an aborted transaction was read
+  torn_transaction,   // only a part of a transaction is visible
+  wrong_last_stable,  // it is beyond an open transaction, or stays at one that has ended
+  zombie_served,      // an instance succeeds after a newer one has taken its id
+  wrong_sum,          // transfers have made or destroyed money
+  cycle,              // committed transactions depend on each other
 };
 std::string_view to_string(Violation kind);
 
