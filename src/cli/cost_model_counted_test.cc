@@ -7,6 +7,7 @@
 
 #include "cli/cost_model.h"
 #include "commitlog/object_log.h"
+#include "engine/limits.h"
 #include "engine/store_defaults.h"
 #include "engine/testing/cluster_fixture.h"
 #include "objstore/decorator_impl.h"
@@ -56,18 +57,20 @@ class CountedCostTest : public engine::testing::ClusterFixture {
     trial_ = trial;
     for (std::uint64_t i = 0; i < trial.load.brokers; ++i) add_broker(i);
     start_clients();
-    world_.run_for(trial.before);
+    run_for(trial.before);
     counting_.writes.clear();
     counting_.reads.clear();
     produced_bytes_ = consumed_bytes_ = 0;
     const std::uint64_t crossed_before = crossed_bytes();
-    world_.run_for(trial.counted);
+    run_for(trial.counted);
 
     const auto seconds = static_cast<double>(trial.counted / 1s);
     const double wanted = trial.load.bytes_per_second * seconds / static_cast<double>(trial.scale);
     EXPECT_NEAR(produced_bytes_, wanted, wanted / 20);
     EXPECT_NEAR(consumed_bytes_, wanted, wanted / 10);
     CostCounters counted;
+    std::printf("the oldest small flush waited for %.0f s; %zu spans\n", unmerged_seconds_max_,
+                state().counts().spans);
     counted.writes = report("writes", counting_.writes, seconds);
     counted.reads = report("reads", counting_.reads, seconds);
     Bill bill = bill_of({}, counted, trial.counted, trial.load);
@@ -90,6 +93,15 @@ class CountedCostTest : public engine::testing::ClusterFixture {
   }
   static double dollars(const Bill& bill) { return bill.write_requests + bill.read_requests; }
 
+  static double dollars_per_gigabyte(const Bill& bill, const CostLoad& load) {
+    return dollars(bill) / (load.bytes_per_second / 1e9 * kSecondsPerMonth);
+  }
+  /// No flush waits until another broker takes it over.
+  void expect_that_merges_keep_up() const {
+    EXPECT_LT(unmerged_seconds_max_, static_cast<double>(5 * trial_.merge_after / 1s));
+    EXPECT_FALSE(estimate(trial_.load).merges_fall_behind);
+  }
+
   static constexpr double kSecondsPerMonth = 30.44 * 86'400;
 
  private:
@@ -100,6 +112,25 @@ class CountedCostTest : public engine::testing::ClusterFixture {
       sum += count;
     }
     return sum;
+  }
+  const state::State& state() { return (*brokers_.at(host_of(0)))->follower().state(); }
+  void run_for(Duration time) {
+    for (Duration passed{}; passed < time; passed += 1s) {
+      world_.run_for(1s);
+      note_unmerged();
+    }
+  }
+  /// Notes for how many seconds the oldest small flush of the first partition has been there.
+  void note_unmerged() {
+    const api::PartitionRef at{state().topic("t")->id, PartitionIndex(0)};
+    ends_.push_back(state().partition(at)->end);
+    const std::size_t leave_bytes = options_of(0).maintenance.merge_leave_bytes;
+    state().visit_spans(at, Offset(0), [&](const state::SpanInfo& span) {
+      if (span.object.is_final || span.bytes >= leave_bytes) return true;
+      const auto seconds = ends_.end() - std::ranges::upper_bound(ends_, span.base);
+      unmerged_seconds_max_ = std::max(unmerged_seconds_max_, static_cast<double>(seconds));
+      return false;
+    });
   }
   static std::string host_of(std::uint64_t broker) { return "broker" + std::to_string(broker); }
   std::string zone_of(std::uint64_t n) const {
@@ -127,6 +158,15 @@ class CountedCostTest : public engine::testing::ClusterFixture {
     merges.merge_after = trial_.merge_after;
     merges.merge_pass_bytes = 512u << 20;
     if (trial_.scale == 1) return options;
+    // What a span takes beside its records does not shrink, and a pass should hold as many.
+    const CostLoad& load = trial_.load;
+    const double span_bytes = load.bytes_per_second * load.stored_share *
+                              static_cast<double>(options.flush_interval_min / 1ms) /
+                              static_cast<double>(1'000 * load.zones * load.partitions);
+    merges.merge_pass_bytes = static_cast<std::size_t>(
+        static_cast<double>(merges.merge_pass_bytes) *
+        (span_bytes + static_cast<double>(engine::kMergeSpanBytes * trial_.scale)) /
+        (span_bytes + engine::kMergeSpanBytes));
     options.flush_interval_max = options.flush_interval_min;
     for (std::size_t* bytes :
          {&options.segment_bytes, &options.inline_bytes, &options.beat.pack_below_bytes,
@@ -246,6 +286,9 @@ class CountedCostTest : public engine::testing::ClusterFixture {
   /// No region is long enough to hold a part of this twice.
   std::string noise_;
   std::size_t noise_at_ = 0;
+  /// The end of the first partition at each second.
+  std::vector<Offset> ends_;
+  double unmerged_seconds_max_ = 0;
   double produced_bytes_ = 0;
   double consumed_bytes_ = 0;
 };
@@ -277,7 +320,21 @@ TEST_F(CountedCostTest, a_large_load_in_few_partitions_costs_a_fortieth_of_a_cen
       .counted = 20s};
   const Bill bill = run_trial(trial);
   expect_agreement(bill);
-  EXPECT_LE(dollars(bill) / (trial.load.bytes_per_second / 1e9 * kSecondsPerMonth), 0.00025);
+  EXPECT_LE(dollars_per_gigabyte(bill, trial.load), 0.00025);
+}
+
+TEST_F(CountedCostTest, in_a_hundred_partitions_it_costs_no_more_and_merges_keep_up) {
+  const Trial trial{
+      .load = {.bytes_per_second = 1375e6, .brokers = 6, .partitions = 100, .stored_share = 0.17},
+      .scale = 64,
+      .batch_every = 50ms,
+      .merge_after = 20s,
+      .before = 50s,
+      .counted = 100s};
+  const Bill bill = run_trial(trial);
+  expect_agreement(bill);
+  expect_that_merges_keep_up();
+  EXPECT_LE(dollars_per_gigabyte(bill, trial.load), 0.00025);
 }
 
 }  // namespace

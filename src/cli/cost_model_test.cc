@@ -52,9 +52,12 @@ TEST(CostModelTest, with_packers_more_brokers_write_hardly_more) {
 TEST(CostModelTest, it_says_when_merges_cannot_keep_up) {
   CostLoad large = load(1375e6, 6);
   large.stored_share = 0.17;
+  for (const std::uint64_t partitions : {8u, 100u, 1'000u, 10'000u}) {
+    large.partitions = partitions;
+    EXPECT_FALSE(estimate(large).merges_fall_behind) << partitions;
+  }
+  large.stored_share = 1;
   EXPECT_TRUE(estimate(large).merges_fall_behind);
-  large.partitions = 8;
-  EXPECT_FALSE(estimate(large).merges_fall_behind);
   EXPECT_FALSE(estimate(load(12e6, 6)).merges_fall_behind);
 }
 

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <optional>
 
 #include "engine/limits.h"
+#include "engine/maintenance/merge_share.h"
 #include "engine/produce/flush_plan.h"
+#include "engine/segment/region_transform.h"
 #include "engine/sequencer/beat.h"
 #include "engine/store_defaults.h"
 
@@ -29,8 +32,9 @@ constexpr double kColdReadBytes = 1 << 20;
 constexpr double kPollsIdle = 0.1;
 constexpr double kPollsBusy = 0.6;
 constexpr double kPollsBetweenBeats = 1.4;
-/// Brokers are taken to have the largest default memory, of which this much is cache.
+/// Brokers are taken to have the largest default memory, and these parts of it.
 constexpr double kCacheBytes = 0.3 * (4ull << 30);
+constexpr double kPassBytes = 512 << 20;
 
 double seconds(Duration length) { return std::chrono::duration<double>(length).count(); }
 
@@ -110,43 +114,81 @@ double regions_per_object(const Cluster& cluster, const Flushes& flushes) {
   return std::max(cluster.partitions * cluster.zones / flushes.objects, 1.0);
 }
 
-/// A broker merges its own partitions, and reads one range for those that lie near each other.
-double merge_reads_per_segment(const Cluster& cluster, double regions, double region_bytes) {
-  const double own = 1 / cluster.brokers;
-  const double near = std::min(regions, std::floor(engine::kMergeGapBytesMax / region_bytes) + 1);
-  const double none_near = std::pow(1 - own, near);
-  const double ranges = 1 - none_near + own * (regions - near) * none_near;
+/// One step of merging: of flushes, or of what the step before it has written.
+struct MergeStep {
+  /// So many passes a second each leave one run of every partition, with so many stored bytes.
+  double passes = 0;
+  double run_bytes = 0;
+  double reads = 0;
+};
+
+/// A pass ends with its memory, with its stripe, or with what was due in its round.
+MergeStep merge_of_flushes(const Cluster& cluster, const Flushes& flushes, bool has_consumers) {
+  const engine::MaintenanceOptions& rules = cluster.options.maintenance;
+  const double objects = flushes.objects_per_second();
+  const double bytes = flushes.is_inline ? cluster.raw : cluster.stored;
+  const double spans = objects * regions_per_object(cluster, flushes);
+  const double memory = bytes + spans * engine::kMergeSpanBytes;
+  const double rounds = 1 / seconds(rules.merge_interval);
+  const auto stripe = static_cast<double>(engine::kStripeObjectsPerSpan * rules.merge_spans_min);
+  MergeStep step;
+  step.passes =
+      std::max(memory / kPassBytes, rounds) + (cluster.brokers > 1 ? objects / stripe : 0);
+  step.run_bytes = std::max(cluster.stored / step.passes / cluster.partitions, bytes / spans);
+  step.reads = objects * std::ceil(bytes / objects / engine::kMergeRangeBytesMax);
+  const double unmerged = cluster.raw * seconds(rules.merge_after + rules.merge_interval);
+  if (cluster.brokers == 1 && unmerged <= kCacheBytes) step.reads = 0;
+  // A holder has the entries that it has read for consumers.
+  if (flushes.is_inline && cluster.names_zones && has_consumers)
+    step.reads *= 1 - cluster.zones / cluster.brokers;
+  return step;
+}
+
+/// Each broker merges its own partitions again, and finds them side by side in what was merged.
+std::optional<MergeStep> next_merge(const MergeStep& before, const Cluster& cluster) {
+  const engine::MaintenanceOptions& rules = cluster.options.maintenance;
+  const double weight = cluster.stored < cluster.raw ? engine::kTransformRatioMax : 1;
+  if (before.run_bytes <= 0 || before.run_bytes >= static_cast<double>(rules.merge_leave_bytes) ||
+      2 * before.run_bytes * weight > static_cast<double>(rules.merge_region_bytes))
+    return std::nullopt;
+  const double joined = std::max(static_cast<double>(rules.merge_spans_min),
+                                 before.passes * seconds(rules.merge_interval));
+  const double owners = std::min(cluster.brokers, cluster.partitions);
+  // The sources of one broker may take several passes, each of which reads a range of them all.
+  const double parts = std::ceil(cluster.stored / before.passes * joined / owners / kPassBytes);
+  const double ranges = before.passes * owners * parts +
+                        cluster.stored / static_cast<double>(rules.merge_segment_bytes);
   // A compressed region cannot be verified without the footer.
-  const double footers = cluster.stored < cluster.raw ? none_near - std::pow(1 - own, regions) : 0;
-  return cluster.brokers * (ranges + footers);
+  const double footers = weight > 1 ? ranges : 0;
+  return MergeStep{
+      .passes = before.passes / joined,
+      .run_bytes = before.run_bytes * joined,
+      .reads = std::max(ranges, cluster.stored / engine::kMergeRangeBytesMax) + footers};
 }
 
 RequestRates merges_of(const Cluster& cluster, const Flushes& flushes, bool has_consumers) {
   const engine::MaintenanceOptions& rules = cluster.options.maintenance;
-  const double bytes = flushes.is_inline ? cluster.raw : cluster.stored;
-  const double regions = regions_per_object(cluster, flushes);
-  const double region_bytes = bytes / flushes.objects_per_second() / regions;
+  const double region_bytes = (flushes.is_inline ? cluster.raw : cluster.stored) /
+                              flushes.objects_per_second() / regions_per_object(cluster, flushes);
   if (region_bytes >= static_cast<double>(rules.merge_leave_bytes)) return {};
-  const double rounds =
-      std::min(cluster.brokers, cluster.partitions) / seconds(rules.merge_interval);
   const double segments = cluster.stored / static_cast<double>(rules.merge_segment_bytes);
-  const double writes = std::max(rounds, segments + rounds / 2);
-
-  const double unmerged = cluster.raw * seconds(rules.merge_after + rules.merge_interval);
-  double reads = 0;
-  if (cluster.brokers == 1) {
-    if (unmerged > kCacheBytes) reads = merge_reads_per_segment(cluster, regions, region_bytes);
-  } else if (flushes.is_inline) {
-    // A holder has the entries that it has read for consumers.
-    reads = cluster.brokers - (cluster.names_zones && has_consumers ? cluster.zones : 0);
-  } else {
-    reads = merge_reads_per_segment(cluster, regions, region_bytes);
+  RequestRates wanted;
+  double moved_bytes = 0;
+  double writers = 1;
+  for (std::optional<MergeStep> step = merge_of_flushes(cluster, flushes, has_consumers); step;
+       step = next_merge(*step, cluster)) {
+    const double passes = step->passes * writers;
+    wanted.writes += std::max(passes, segments + passes / 2);
+    wanted.reads += step->reads;
+    moved_bytes += (step->reads > 0 ? 2 : 1) * cluster.stored;
+    writers = std::min(cluster.brokers, cluster.partitions);
   }
-  const double allowed =
-      kPacedShare * cluster.brokers * static_cast<double>(rules.requests_per_second);
-  const double wanted = reads * flushes.objects_per_second();
-  const double done = std::min(1.0, allowed / (wanted + writes));
-  return {.writes = writes * done, .reads = wanted * done, .merges_fall_behind = done < 1};
+  const double busy =
+      std::max((wanted.writes + wanted.reads) / static_cast<double>(rules.requests_per_second),
+               moved_bytes / static_cast<double>(rules.bytes_per_second));
+  const double done = std::min(1.0, kPacedShare * cluster.brokers / busy);
+  return {
+      .writes = wanted.writes * done, .reads = wanted.reads * done, .merges_fall_behind = done < 1};
 }
 
 RequestRates idle_rates(const Cluster& cluster) {
