@@ -14,6 +14,9 @@ namespace {
 
 namespace json = boost::json;
 
+/// The oldest ones hold the readers up, so people are shown no more than these.
+constexpr std::ptrdiff_t kBlockersInTextMax = 20;
+
 json::object blocker_json(const Session& session, const client::Blocker& blocker) {
   const WallMillis now = session.cluster.loop().wall_now();
   json::object object =
@@ -66,11 +69,14 @@ rt::Task<ExitStatus> show_blockers(Session& session) {
   if (blockers->empty() && !session.json())
     (void)session.console.out("no transaction holds up the readers of " + printable(topic) + "\n");
   for (const client::Blocker& blocker : *blockers) {
+    const std::ptrdiff_t index = &blocker - blockers->data();
     if (session.json())
       (void)print_json(session, blocker_json(session, blocker));
-    else
-      (void)session.console.out((&blocker == &blockers->front() ? "" : "\n") +
-                                blocker_text(session, blocker));
+    else if (index < kBlockersInTextMax)
+      (void)session.console.out((index == 0 ? "" : "\n") + blocker_text(session, blocker));
+    else if (index == kBlockersInTextMax)
+      (void)session.console.out("\n" + std::to_string(std::ssize(*blockers) - index) +
+                                " younger ones follow; -o json lists all\n");
   }
   co_return ExitStatus::success;
 }

@@ -43,6 +43,15 @@ TEST_F(TxnCommandTest, blockers_names_who_holds_up_the_readers) {
   expect_output("weir txn abort shop-1 --bootstrap broker:9092 --user 'a b'\n");
 }
 
+TEST_F(TxnCommandTest, blockers_shows_people_only_the_oldest_of_many) {
+  for (std::int64_t producer = 100; producer < 124; ++producer)
+    broker_.transactions.writers.begin()->push_back(
+        {.producer_id = producer, .current_txn_start_offset = 5});
+  ASSERT_EQ(run({"txn", "blockers", "t"}), 0);
+  expect_output("producer 7 holds up");
+  expect_output("\n5 younger ones follow");
+}
+
 TEST_F(TxnCommandTest, an_id_is_quoted_or_left_out_of_the_command) {
   EXPECT_EQ(words_that_abort("it's $(x)"), "'it'\\''s $(x)'\n");
   for (const std::string& id :

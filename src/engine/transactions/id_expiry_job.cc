@@ -15,6 +15,12 @@ IdExpiryJob::IdExpiryJob(CoreJobContext& context, ClockJob& clock)
       expired_(context.metrics.counter("weir_transactional_ids_expired_total",
                                        "Unused transactional ids that were forgotten")) {}
 
+Duration IdExpiryJob::period() const {
+  const MaintenanceOptions& rules = context_.rules();
+  return std::min(rules.transactional_id_expiration_check,
+                  std::max<Duration>(rules.transactional_id_expiration, 1s));
+}
+
 bool IdExpiryJob::waits_for_clock() const {
   const state::State& state = context_.state();
   bool waits = false;

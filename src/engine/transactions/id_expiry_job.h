@@ -14,7 +14,7 @@ class IdExpiryJob final : public Job {
  public:
   IdExpiryJob(CoreJobContext& context, ClockJob& clock);
   std::string_view name() const override { return "transactional_ids"; }
-  Duration period() const override { return context_.rules().transactional_id_expiration_check; }
+  Duration period() const override;
   rt::Task<Result<bool>> run_once() override;
 
  private:

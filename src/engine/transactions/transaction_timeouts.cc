@@ -10,7 +10,10 @@ namespace weir::engine {
 
 namespace {
 
-constexpr Duration kRound = 250ms;
+constexpr Duration kRoundMin = 250ms;
+/// The clock must be advanced this often.
+constexpr Duration kRoundMax = 1s;
+constexpr Duration kRoundPerTransaction = 20us;
 /// A round proposes at most this much, and the next one waits for its outcomes.
 constexpr std::size_t kAbortsPerRoundMax = 1'000;
 constexpr std::size_t kMarkerBytesPerRoundMax = 4u << 20;
@@ -71,8 +74,13 @@ rt::Task<void> TransactionTimeouts::run() {
     if (idle_) co_await changed_.wait();  // Notified by `state_changed` and `stop`.
     idle_ = false;
     // Most transactions end within a round, and are never looked at.
-    if (!stopping_) co_await changed_.wait_until(parts_.loop.now() + kRound);
+    if (!stopping_) co_await changed_.wait_until(parts_.loop.now() + round());
   }
+}
+
+Duration TransactionTimeouts::round() const {
+  if (aborts_->pending > 0) return kRoundMin;
+  return std::clamp(kRoundPerTransaction * std::ssize(watched_), kRoundMin, kRoundMax);
 }
 
 Duration TransactionTimeouts::proven_age(const state::TransactionalId& id) const {
@@ -87,24 +95,21 @@ void TransactionTimeouts::watch() {
   const std::vector<Watched> before = std::exchange(watched_, {});
   watched_.reserve(parts_.ids().open_count());
   auto known = before.begin();
-  MonoTime oldest = clock_.now();
+  const std::int64_t wall_ms = parts_.loop.wall_now().value;
+  std::int64_t oldest_ms = 0;
   parts_.ids().visit_open([&](const state::TransactionalId& id) {
     const auto key = std::tie(id.began, id.current.id);
     while (known != before.end() && std::tie(known->began, known->producer) < key) ++known;
     const bool seen = known != before.end() && std::tie(known->began, known->producer) == key;
-    watched_.push_back(
-        {id.began, id.current.id, seen ? known->since : clock_.now() - proven_age(id)});
-    oldest = std::min(oldest, watched_.back().since);
+    const MonoTime since = seen ? known->since : clock_.now() - proven_age(id);
+    watched_.push_back({id.began, id.current.id, since, since + id.timeout_ms * 1ms});
+    oldest_ms = std::max<std::int64_t>(oldest_ms, (clock_.now() - since) / 1ms);
+    // An alert must not end with a restart, and nothing is aborted by this age.
+    if (id.began < started_at_ && id.began_ms >= 0)
+      oldest_ms = std::max(oldest_ms, wall_ms - id.began_ms);
     return true;
   });
-  oldest_seconds_.set((clock_.now() - oldest) / 1s);
-}
-
-bool TransactionTimeouts::is_due(const Watched& watched, const state::TransactionalId& id) const {
-  const Duration overdue = clock_.now() - watched.since - id.timeout_ms * 1ms;
-  if (overdue < Duration(0)) return false;
-  return overdue >= kOthersLater ||
-         is_preferred(parts_.state(), parts_.proposer.incarnation(), id.name);
+  oldest_seconds_.set(oldest_ms / 1000);
 }
 
 void TransactionTimeouts::abort_due() {
@@ -112,8 +117,11 @@ void TransactionTimeouts::abort_due() {
   const state::TransactionalId* first = nullptr;
   for (const Watched& watched : watched_) {
     if (aborts_->pending == kAbortsPerRoundMax || marker_bytes >= kMarkerBytesPerRoundMax) break;
+    if (clock_.now() < watched.due) continue;
     const state::TransactionalId& id = *parts_.ids().find(watched.producer);
-    if (!is_due(watched, id)) continue;
+    if (clock_.now() < watched.due + kOthersLater &&
+        !is_preferred(parts_.state(), parts_.proposer.incarnation(), id.name))
+      continue;
     Proposal proposal = end_proposal(parts_.state(), {id.name, id.current}, parts_.loop.wall_now());
     marker_bytes += proposal.inline_data.size();
     if (!parts_.proposer.submit(std::move(proposal), aborts_)) break;

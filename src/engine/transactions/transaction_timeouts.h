@@ -5,7 +5,8 @@
 // takes over what the cluster's clock proves to have passed, so restarts cannot keep a transaction
 // open for ever. The command names pair and beginning, so it can end no other transaction.
 //
-// A round costs one step per open transaction, and nothing runs while none is open.
+// A round costs one step per open transaction, so rounds are longer where there are many. Nothing
+// runs while none is open.
 #pragma once
 
 #include <memory>
@@ -32,11 +33,12 @@ class TransactionTimeouts {
     ProducerId producer;
     /// The transaction counts as open since this time of `clock_`.
     MonoTime since;
+    MonoTime due;
   };
   class Aborts;
   void watch();
   Duration proven_age(const state::TransactionalId& id) const;
-  bool is_due(const Watched& watched, const state::TransactionalId& id) const;
+  Duration round() const;
   void abort_due();
 
   TransactionParts parts_;

@@ -76,7 +76,10 @@ TEST_F(TransactionTimeoutsTest, brokers_that_live_shorter_than_the_time_out_stil
   for (; lives < 15 && state_of(*last, client_) == TransactionState::open; ++lives) {
     node("a").kill();
     last = &broker("a");
-    world_.run_for(1min);
+    world_.run_for(1s);
+    if (lives == 1)
+      EXPECT_GE(last->engine.metrics().gauge("weir_transaction_oldest_seconds", "").value(), 60);
+    world_.run_for(59s);
   }
   EXPECT_GE(lives, 5);
   EXPECT_LE(lives, 8);
@@ -102,13 +105,12 @@ class IdExpiryTest : public testing::TransactionsFixture {};
 TEST_F(IdExpiryTest, forgets_unused_ids_and_keeps_the_others) {
   Options options = testing::quick_options("a");
   options.maintenance.transactional_id_expiration = 5min;
-  options.maintenance.transactional_id_expiration_check = 30s;
   SteeredBroker& a = steered(options);
   const api::PartitionRef at = topic(a);
   TransactionClient idle("idle"), busy("busy"), open("open");
   for (TransactionClient* client : {&idle, &busy, &open}) on(a, client->init(*a.engine, 15min));
   on(a, open.send(*a.engine, at, "x"));
-  for (int minute = 1; minute <= 8; ++minute) {
+  for (int minute = 1; minute <= 12; ++minute) {
     world_.run_for(1min);
     EXPECT_TRUE(on(a, busy.abort(*a.engine)).ok());
     if (minute == 4) EXPECT_TRUE(a->transactions()->describe("idle"));

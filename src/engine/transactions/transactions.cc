@@ -89,7 +89,13 @@ rt::Task<api::PairOutcome> Transactions::init(api::TransactionClaim claim, std::
                                               api::ClientWait wait) {
   if (auto checked = co_await check_and_catch_up(claim, wait.deadline); !checked.ok())
     co_return api::PairOutcome{checked};
-  co_return pair_outcome(co_await propose([&] { return init_proposal(claim, timeout_ms); }, wait));
+  while (!initialising_.insert(claim.id).second)
+    if (!co_await init_ended_.wait_until(wait.deadline))
+      co_return api::PairOutcome{{.failure = given_up()}};
+  const Folded outcome = co_await propose([&] { return init_proposal(claim, timeout_ms); }, wait);
+  initialising_.erase(claim.id);
+  init_ended_.notify_all();
+  co_return pair_outcome(outcome);
 }
 
 rt::Task<api::Outcome> Transactions::begin(api::TransactionClaim claim, api::ClientWait wait) {
@@ -139,6 +145,11 @@ rt::Task<std::vector<api::Outcome>> Transactions::commit_offsets(
     api::TransactionClaim claim, api::MemberId from, std::vector<api::OffsetToCommit> offsets,
     api::ClientWait wait) {
   using Outcomes = std::vector<api::Outcome>;
+  // A broker that was paused reads a request and the close of its connection at the same moment.
+  // Without the barrier, the command would be under way before the close is known here.
+  if (claim.protocol == api::TransactionProtocol::first)
+    if (auto checked = co_await check_and_catch_up(claim, wait.deadline); !checked.ok())
+      co_return Outcomes(offsets.size(), checked);
   while (!wait.is_over(parts_.loop.now())) {
     const api::JoinOutcome joined = co_await join(claim, wait);
     if (!joined.ok()) co_return Outcomes(offsets.size(), joined);

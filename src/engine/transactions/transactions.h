@@ -8,12 +8,14 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "api/transactions.h"
 #include "engine/groups/committed_offsets.h"
 #include "engine/transactions/transaction_parts.h"
+#include "rt/event.h"
 
 namespace weir::engine {
 
@@ -50,6 +52,9 @@ class Transactions final : public api::TransactionApi {
 
   TransactionParts parts_;
   CommittedOffsets& offsets_;
+  /// An init outdates the commands of all others for its id, so they take turns.
+  std::set<std::string> initialising_;
+  rt::Event init_ended_{parts_.loop};
   Counter& committed_;
   Counter& aborted_;
   Counter& looks_again_;

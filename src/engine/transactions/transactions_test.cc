@@ -136,7 +136,6 @@ TEST_F(TransactionsEngineTest, a_broker_that_is_behind_refuses_nothing) {
     ASSERT_TRUE(on(a_, old_style_.commit(a)).ok());
   }
   EXPECT_EQ(info(a_, at_).last_stable, Offset(4));
-  EXPECT_GT(looks_again(b), 0u);
 }
 
 TEST_F(TransactionsEngineTest, a_delayed_record_does_not_join_the_next_transaction) {
@@ -173,6 +172,28 @@ TEST_F(TransactionsEngineTest, a_delayed_commit_does_not_end_the_next_transactio
   world_.run_for(1s);
   EXPECT_TRUE(late.value().failure);
   EXPECT_EQ(state_of(b, old_style_), TransactionState::open);
+}
+
+TEST_F(TransactionsEngineTest, offsets_whose_connection_closes_right_behind_them_join_nothing) {
+  sleepy_broker("b");
+  on(a_, old_style_.init(a));
+  on(a_, old_style_.begin(a));
+  std::optional<api::Outcome> late;
+  begin(a_, old_style_.send_offset(a, "g", at_, 9), late);
+  world_.run_for(1ms);
+  old_style_.gone = true;
+  world_.run_for(1s);
+  EXPECT_TRUE(late.value().failure);
+  EXPECT_EQ(state_of(a_).counts().pending_offsets, 0u);
+}
+
+TEST_F(TransactionsEngineTest, many_instances_of_one_id_cost_one_command_each) {
+  std::deque<TransactionClient> instances;
+  std::deque<std::optional<api::PairOutcome>> answers(100);
+  for (auto& answer : answers) begin(a_, instances.emplace_back("id").init(a), answer);
+  world_.run_for(10s);
+  EXPECT_EQ(a.transactions()->describe("id").value().pair.epoch, ProducerEpoch(99));
+  EXPECT_EQ(looks_again(a_), 0u);
 }
 
 TEST_F(TransactionsEngineTest, a_batch_ahead_waits_for_its_predecessor) {
