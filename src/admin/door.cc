@@ -49,7 +49,8 @@ http::Response forbidden(std::string why) { return {.status = 403, .body = std::
 }  // namespace
 
 bool is_loopback_address(std::string_view address) {
-  return address.starts_with("127.") || address == "::1";
+  // A listener on "localhost" has both loopback addresses, and keeps that name.
+  return address.starts_with("127.") || address == "::1" || address == "localhost";
 }
 
 rt::Task<std::optional<http::Response>> Door::refusal(const http::Request& request) const {

@@ -9,14 +9,10 @@ namespace {
 
 constexpr const char* kLoopback = "127.0.0.1";
 
-bool is_loopback(const std::string& host) {
-  return host == "localhost" || admin::is_loopback_address(host);
-}
-
 /// A proxy on this machine hides the way to the bucket, and other machines cannot use an address
 /// that is valid on one link only.
 bool leads_out(const std::string& host) {
-  return !host.empty() && !is_loopback(host) && !host.starts_with("169.254.") &&
+  return !host.empty() && !admin::is_loopback_address(host) && !host.starts_with("169.254.") &&
          !host.starts_with("fe80:");
 }
 
@@ -25,7 +21,7 @@ bool leads_out(const std::string& host) {
 std::optional<std::string> default_peer_host(const Whereabouts& where) {
   if (where.log == LogPlace::memory) return std::nullopt;
   const std::vector<std::string>& hosts = where.client_hosts;
-  const auto open = std::ranges::find_if_not(hosts, is_loopback);
+  const auto open = std::ranges::find_if_not(hosts, admin::is_loopback_address);
   if (where.log == LogPlace::directory || open == hosts.end()) return kLoopback;
   const bool serves_it = std::ranges::any_of(hosts, [&](const std::string& host) {
     return means_all_addresses(host) || host == where.toward_bucket;

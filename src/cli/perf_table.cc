@@ -83,8 +83,8 @@ constexpr OptionSpec kTransactions = {
     .name = "transactions",
     .kind = OptionKind::flag,
     .help =
-        "Send in transactions, with one producer for each of --connections. A rate and the "
-        "latency then count whole transactions, and commits are also timed alone."};
+        "Send in transactions, with one producer for each of --connections. The latency is "
+        "then that of a whole transaction, and commits are also timed alone."};
 constexpr OptionSpec kTransactionRecords = {.name = "transaction-records",
                                             .kind = OptionKind::integer,
                                             .value_name = "N",

@@ -164,6 +164,11 @@ class AdminPages(TlsCase):
         self.assertRegex(self.get("/debug/state", {"Host": "pages.example"}, self.trusting), r"^200 \{")
         self.assertRegex(self.get("/debug/state", {"Host": "other.example"}, self.trusting), "^403 .*--admin-host")
 
+    def test_on_the_default_address_all_pages_are_open(self):
+        self.start_pages("localhost")
+        for path in ("/", "/debug/state", "/debug/decisions", "/debug/transactions"):
+            self.assertRegex(self.get(path), "^200 ")
+
     def test_on_all_addresses_only_health_and_metrics_are_open(self):
         self.start_pages("*")
         for path in ("/healthz", "/readyz", "/metrics"):

@@ -79,8 +79,9 @@ bool is_unknown(const Target& target, Alteration& alteration, const ConfigChange
 bool is_fixed(const Target& target, const config::ConfigDef& def, Alteration& alteration) {
   if (target.found.topic || target.found.named) return false;
   if (def.change == config::Change::never) {
-    alteration.refuse(KafkaError::invalid_request,
-                      std::string("Cannot change at run time: ") + def.name);
+    alteration.refuse(KafkaError::invalid_request, std::string("Cannot change at run time: ") +
+                                                       def.name +
+                                                       ". Give it to each broker with --set.");
     return true;
   }
   if (def.change == config::Change::per_broker && !target.found.node) {

@@ -3,6 +3,8 @@
 // Tests: those of the classes that take it.
 #pragma once
 
+#include <string_view>
+
 #include "base/log.h"
 #include "base/metrics.h"
 #include "engine/log/follower.h"
@@ -10,6 +12,9 @@
 #include "state/transactions/transaction_table.h"
 
 namespace weir::engine {
+
+/// A log line shows only the beginning of a long transactional id.
+inline std::string_view logged_id(std::string_view id) { return id.substr(0, 200); }
 
 struct TransactionParts {
   rt::Loop& loop;

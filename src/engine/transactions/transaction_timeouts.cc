@@ -17,8 +17,6 @@ constexpr Duration kRoundPerTransaction = 20us;
 /// A round proposes at most this much, and the next one waits for its outcomes.
 constexpr std::size_t kAbortsPerRoundMax = 1'000;
 constexpr std::size_t kMarkerBytesPerRoundMax = 4u << 20;
-/// A log line shows this much of a transactional id.
-constexpr std::size_t kIdBytesLogged = 200;
 
 }  // namespace
 
@@ -128,10 +126,9 @@ void TransactionTimeouts::abort_due() {
     if (++aborts_->pending == 1) first = &id;
   }
   if (first == nullptr) return;
-  parts_.logger.info("transactions_timed_out",
-                     {{"count", aborts_->pending},
-                      {"first", std::string_view(first->name).substr(0, kIdBytesLogged)},
-                      {"timeout_ms", first->timeout_ms}});
+  parts_.logger.info("transactions_timed_out", {{"count", aborts_->pending},
+                                                {"first", logged_id(first->name)},
+                                                {"timeout_ms", first->timeout_ms}});
 }
 
 }  // namespace weir::engine

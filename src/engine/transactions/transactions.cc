@@ -3,7 +3,6 @@
 #include "api/limits.h"
 #include "base/narrow.h"
 #include "engine/groups/group_proposals.h"
-#include "engine/log/outcome_wait.h"
 #include "engine/log/outcomes.h"
 #include "engine/transactions/end_proposal.h"
 #include "state/commands/begin_transaction.h"
@@ -70,7 +69,9 @@ rt::Task<api::Outcome> Transactions::check_and_catch_up(const api::TransactionCl
 }
 
 /// An open transaction is aborted by a command in front, which normally shares the entry.
-Proposal Transactions::init_proposal(const api::TransactionClaim& claim, std::int32_t timeout_ms) {
+/// `aborting` then gets the outcome of that command.
+Proposal Transactions::init_proposal(const api::TransactionClaim& claim, std::int32_t timeout_ms,
+                                     std::shared_ptr<OutcomeWait>& aborting) {
   state::command::InitTransactionalId command{.transactional_id = claim.id,
                                               .producer_id = claim.pair.id.value,
                                               .producer_epoch = claim.pair.epoch.value,
@@ -78,10 +79,11 @@ Proposal Transactions::init_proposal(const api::TransactionClaim& claim, std::in
   const state::TransactionalId* id = parts_.ids().find(claim.id);
   if (id == nullptr) return make_perishable(command);
   command.guard_opened = narrow<std::int64_t>(id->opened.value);
-  if (id->open && (!claim.pair.is_set() || claim.pair == id->current))
+  if (id->open && (!claim.pair.is_set() || claim.pair == id->current)) {
+    aborting = std::make_shared<OutcomeWait>(parts_.loop);
     parts_.proposer.submit(
-        end_proposal(parts_.state(), {id->name, id->current}, parts_.loop.wall_now()),
-        std::make_shared<OutcomeWait>(parts_.loop));
+        end_proposal(parts_.state(), {id->name, id->current}, parts_.loop.wall_now()), aborting);
+  }
   return make_perishable(command);
 }
 
@@ -92,7 +94,13 @@ rt::Task<api::PairOutcome> Transactions::init(api::TransactionClaim claim, std::
   while (!initialising_.insert(claim.id).second)
     if (!co_await init_ended_.wait_until(wait.deadline))
       co_return api::PairOutcome{{.failure = given_up()}};
-  const Folded outcome = co_await propose([&] { return init_proposal(claim, timeout_ms); }, wait);
+  std::shared_ptr<OutcomeWait> aborting;
+  const Folded outcome =
+      co_await propose([&] { return init_proposal(claim, timeout_ms, aborting); }, wait);
+  if (aborting && aborting->applied()) {
+    aborted_.add();
+    parts_.logger.info("transaction_fenced", {{"id", logged_id(claim.id)}});
+  }
   initialising_.erase(claim.id);
   init_ended_.notify_all();
   co_return pair_outcome(outcome);

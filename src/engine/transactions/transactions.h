@@ -14,6 +14,7 @@
 
 #include "api/transactions.h"
 #include "engine/groups/committed_offsets.h"
+#include "engine/log/outcome_wait.h"
 #include "engine/transactions/transaction_parts.h"
 #include "rt/event.h"
 
@@ -47,7 +48,8 @@ class Transactions final : public api::TransactionApi {
   rt::Task<api::Outcome> check(const api::TransactionClaim& claim, MonoTime deadline);
   /// The same, and spares a command that would have to be made again.
   rt::Task<api::Outcome> check_and_catch_up(const api::TransactionClaim& claim, MonoTime deadline);
-  Proposal init_proposal(const api::TransactionClaim& claim, std::int32_t timeout_ms);
+  Proposal init_proposal(const api::TransactionClaim& claim, std::int32_t timeout_ms,
+                         std::shared_ptr<OutcomeWait>& aborting);
   api::JoinOutcome find_transaction(const api::TransactionClaim& claim) const;
 
   TransactionParts parts_;

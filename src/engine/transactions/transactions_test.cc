@@ -104,6 +104,8 @@ TEST_F(TransactionsEngineTest, a_zombie_fails_at_every_broker) {
   const std::uint64_t before = entries();
   EXPECT_EQ(on(b, successor.init(*b.engine)).pair.epoch, ProducerEpoch(2));
   EXPECT_EQ(b->folded().value, before + 1);
+  EXPECT_EQ(
+      b.engine.metrics().counter("weir_transaction_ends_total", "", "how=\"aborted\"").value(), 1u);
   for (SteeredBroker* at : {&a_, &b}) {
     api::Engine& engine = *at->engine;
     for (const Refusal refusal :
