@@ -14,6 +14,9 @@ constexpr Duration kRoundMin = 250ms;
 /// The clock must be advanced this often.
 constexpr Duration kRoundMax = 1s;
 constexpr Duration kRoundPerTransaction = 20us;
+/// Wall clocks may have jumped, and the client may be about to reconnect. So a broker watches each
+/// transaction at least this long, or for its whole time-out.
+constexpr Duration kWatchedMin = 10s;
 /// A round proposes at most this much, and the next one waits for its outcomes.
 constexpr std::size_t kAbortsPerRoundMax = 1'000;
 constexpr std::size_t kMarkerBytesPerRoundMax = 4u << 20;
@@ -81,12 +84,15 @@ Duration TransactionTimeouts::round() const {
   return std::clamp(kRoundPerTransaction * std::ssize(watched_), kRoundMin, kRoundMax);
 }
 
-Duration TransactionTimeouts::proven_age(const state::TransactionalId& id) const {
+Duration TransactionTimeouts::inherited_age(const state::TransactionalId& id) const {
   if (id.began >= started_at_) return {};
   const state::State& state = parts_.state();
-  const std::int64_t age_ms =
+  const std::int64_t by_cluster =
       state.clock_ms() - state.folded_by_ms(id.began).value_or(state.clock_ms());
-  return std::clamp<std::int64_t>(age_ms, 0, id.timeout_ms) * 1ms;
+  const std::int64_t by_wall =
+      parts_.loop.wall_now().value - std::max<std::int64_t>(id.began_ms, 0);
+  const std::int64_t most = id.timeout_ms - kWatchedMin / 1ms;
+  return std::max<std::int64_t>(std::min({by_cluster, by_wall, most}), 0) * 1ms;
 }
 
 void TransactionTimeouts::watch() {
@@ -99,7 +105,7 @@ void TransactionTimeouts::watch() {
     const auto key = std::tie(id.began, id.current.id);
     while (known != before.end() && std::tie(known->began, known->producer) < key) ++known;
     const bool seen = known != before.end() && std::tie(known->began, known->producer) == key;
-    const MonoTime since = seen ? known->since : clock_.now() - proven_age(id);
+    const MonoTime since = seen ? known->since : clock_.now() - inherited_age(id);
     watched_.push_back({id.began, id.current.id, since, since + id.timeout_ms * 1ms});
     oldest_ms = std::max<std::int64_t>(oldest_ms, (clock_.now() - since) / 1ms);
     // An alert must not end with a restart, and nothing is aborted by this age.

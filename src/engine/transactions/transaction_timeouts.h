@@ -2,8 +2,9 @@
 //
 // Each broker measures from when it first saw a transaction open, on a clock that stands still
 // during an outage of the log. The preferred broker of the id acts first. A broker that starts
-// takes over what the cluster's clock proves to have passed, so restarts cannot keep a transaction
-// open for ever. The command names pair and beginning, so it can end no other transaction.
+// takes over the age on which the cluster's clock and its own agree, so restarts cannot keep a
+// transaction open for ever. The command names pair and beginning, so it can end no other
+// transaction.
 //
 // A round costs one step per open transaction, so rounds are longer where there are many. Nothing
 // runs while none is open.
@@ -37,7 +38,7 @@ class TransactionTimeouts {
   };
   class Aborts;
   void watch();
-  Duration proven_age(const state::TransactionalId& id) const;
+  Duration inherited_age(const state::TransactionalId& id) const;
   Duration round() const;
   void abort_due();
 

@@ -2,6 +2,7 @@
 #include <deque>
 
 #include "engine/transactions/transactions_for_test.h"
+#include "state/commands/advance_clock.h"
 
 namespace weir::engine {
 namespace {
@@ -83,6 +84,18 @@ TEST_F(TransactionTimeoutsTest, brokers_that_live_shorter_than_the_time_out_stil
   }
   EXPECT_GE(lives, 5);
   EXPECT_LE(lives, 8);
+}
+
+TEST_F(TransactionTimeoutsTest, a_clock_that_another_broker_has_pushed_ahead_ends_nothing_early) {
+  open(a_, client_, 5min);
+  world_.run_for(90s);
+  const state::command::AdvanceClock ahead{.wall_ms = a_->loop().wall_now().value + 50min / 1ms};
+  ASSERT_TRUE(on(a_, a_->proposer().propose(make_proposal(ahead), soon("a"))).has_value());
+  ASSERT_EQ(state_of(a_).clock_ms(), ahead.wall_ms);
+  node("a").kill();
+  SteeredBroker& next = broker("a");
+  world_.run_for(3min);
+  EXPECT_TRUE(on(next, client_.commit(*next.engine)).ok());
 }
 
 TEST_F(TransactionTimeoutsTest, ten_thousand_at_once) {
