@@ -11,6 +11,7 @@
 #include "api/catalog.h"
 #include "api/groups.h"
 #include "api/outcome.h"
+#include "base/result.h"
 #include "base/time.h"
 #include "rt/task.h"
 
@@ -55,8 +56,13 @@ class OffsetApi {
   virtual rt::Task<std::vector<Outcome>> commit_offsets(MemberId from,
                                                         std::vector<OffsetToCommit> offsets,
                                                         MonoTime deadline) = 0;
-  /// Reads the offsets as this broker knows them. The caller must have run a barrier, because a
-  /// stale offset makes a consumer read records twice.
+  /// An engine that shares offsets with programs that do not write its log learns here what they
+  /// have committed. Errors: timed_out, unavailable.
+  virtual rt::Task<Result<void>> refresh_offsets(OffsetsQuery, MonoTime) {
+    co_return Result<void>{};
+  }
+  /// Reads the offsets as this broker knows them. The caller must have run a barrier and
+  /// `refresh_offsets`, because a stale offset makes a consumer read records twice.
   virtual FetchedOffsets read_offsets(const OffsetsQuery& query) const = 0;
   /// Estimates the memory that `read_offsets` and its answer take, without building them.
   virtual std::size_t offsets_bytes(const OffsetsQuery& query) const = 0;
