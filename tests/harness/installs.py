@@ -237,13 +237,24 @@ def librdkafka_tests():
     return directory / "source/tests"
 
 
-def go_program(name, module):
-    """A program that `go install MODULE` makes."""
-    directory = SERVERS / name
+def go_program(name, module, version=None):
+    """A program that `go install MODULE` makes. `version` gives it a directory of its own."""
+    directory = SERVERS / (f"{name}-{version}" if version else name)
     need_go()
     environment = {**os.environ, "GOBIN": str(directory), "GOFLAGS": ""}
     _install(directory, module, [["go", "install", "-ldflags=-s -w", module]], environment)
     return str(directory / name)
+
+
+def debian_program(name, package, path):
+    """A program from a Debian package (name=version), which is only unpacked, so that no service of it starts."""
+    directory = SERVERS / name
+    need("apt-get", "apt")
+    own_lists = "apt-get -o Dir::State::Lists=$PWD/lists -o Dir::Cache=$PWD/lists"
+    download = (f"apt-get download '{package}' || "
+                f"(mkdir -p lists/partial && {own_lists} update && {own_lists} download '{package}')")
+    _install(directory, package, [["sh", "-ec", f"rm -rf *.deb root; {download}; dpkg-deb -x *.deb root; rm -rf *.deb lists"]])
+    return str(directory / "root" / path)
 
 
 def go_build(name, sources, modules):
