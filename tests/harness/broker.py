@@ -1,4 +1,4 @@
-"""One broker process on a store: start, kill -9, restart at the same port, stop, and judge its log."""
+"""One broker or gateway process on a store: start, kill -9, restart at the same port, stop, and judge its log."""
 import os
 import pathlib
 import random
@@ -68,8 +68,7 @@ class Broker:
     def start(self):
         """Returns when the broker says that it is ready."""
         assert self._process is None, f"{self.name} runs already"
-        command = [self.program, "broker", "--store", self.store.url, "--listen", self.address,
-                   "--admin", "127.0.0.1:0", *self._options]
+        command = [self.program, *self.store.command, "--listen", self.address, "--admin", "127.0.0.1:0", *self._options]
         with open(self.log_path, "ab") as log:
             self._process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log,
                                              text=True, cwd=self.log_path.parent,

@@ -12,7 +12,7 @@ import tempfile
 import unittest
 
 from harness.broker import ROOT, Broker
-from harness.stores import store_of
+from harness.stores import release, store_of
 
 
 def new_work_directory(name):
@@ -51,6 +51,7 @@ class Fleet:
         """Stops all brokers and gives their complaints; the directory stays if there are some or `keep` says so."""
         for broker in self.brokers:
             broker.stop()
+        release(self.work)
         complaints = self.complaints()
         if complaints or keep:
             print(f"\nthe files of the failed test are in {self.work.relative_to(ROOT)}")

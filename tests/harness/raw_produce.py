@@ -9,12 +9,19 @@ INIT_PRODUCER_ID = 22
 DESCRIBE_PRODUCERS = 61
 
 
+def _crc_of_byte(crc):
+    for _ in range(8):
+        crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
+    return crc
+
+
+_CRC_TABLE = [_crc_of_byte(byte) for byte in range(256)]
+
+
 def _crc32c(data):
     crc = 0xFFFFFFFF
     for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
+        crc = crc >> 8 ^ _CRC_TABLE[crc & 0xFF ^ byte]
     return crc ^ 0xFFFFFFFF
 
 

@@ -1,21 +1,29 @@
 """Where the brokers of a test keep their data.
 
 WEIR_TEST_STORE says what kind of store the whole run uses: `file` (the default, a directory of the test) or `s3` (a
-prefix in a bucket of one versitygw, which the first test that needs it starts and which ends with the process).
+prefix in a bucket of one versitygw, which the first test that needs it starts and which ends with the process). With
+`gateway` the brokers are gateways before a NATS server of the test, and with `gateway-cluster` before three of them.
 """
 import atexit
 import os
 import pathlib
 
-from harness import s3
+from harness import nats, s3
 from harness.fault_proxy import FaultProxy
 from harness.memory_s3 import MemoryS3
 
 
-class DirectoryStore:
+class Store:
     environment = {}
     options = ()
 
+    @property
+    def command(self):
+        """The first words of the command line that serves it."""
+        return "broker", "--store", self.url
+
+
+class DirectoryStore(Store):
     def __init__(self, path, query=""):
         self._query = query
         self.path = pathlib.Path(path)
@@ -26,7 +34,7 @@ class DirectoryStore:
         return f"file://{self.path}{self._query}"
 
 
-class S3Store:
+class S3Store(Store):
     # Over S3 a dead broker is given minutes, for the price of vouchers; no test waits so long.
     options = ("--set", "broker.session.timeout.ms=9000")
 
@@ -49,7 +57,19 @@ class ProxiedStore(S3Store):
         self.server.stop()
 
 
+class Streams(Store):
+    """The streams of a Server or Cluster of harness.nats, which gateways serve."""
+
+    def __init__(self, url):
+        self.url = url
+
+    @property
+    def command(self):
+        return "gateway", "--nats", self.url
+
+
 _shared = []
+_nats_servers = {}
 
 
 def _shared_server():
@@ -73,4 +93,16 @@ def store_of(work, name):
         return DirectoryStore(work / name)
     if kind == "s3":
         return S3Store(_shared_server(), f"{work.name}/{name}")
-    raise AssertionError(f"WEIR_TEST_STORE is file or s3, not {kind!r}")
+    if kind in ("gateway", "gateway-cluster"):
+        servers = _nats_servers.setdefault(work, {})
+        if name not in servers:
+            servers[name] = nats.Server() if kind == "gateway" else nats.Cluster()
+            servers[name].start()
+        return Streams(servers[name].url)
+    raise AssertionError(f"WEIR_TEST_STORE is file, s3, gateway or gateway-cluster, not {kind!r}")
+
+
+def release(work):
+    """Stops the servers that were started for the stores of that test alone."""
+    for server in _nats_servers.pop(work, {}).values():
+        server.stop()
