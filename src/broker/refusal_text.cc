@@ -103,8 +103,9 @@ std::string refusal_text(api::Refusal refusal) {
              "new one.";
     case R::transaction_too_large:
       return "A transaction may write to " + std::to_string(api::kPartitionsPerTransactionMax) +
-             " partitions, and " + std::to_string(api::kOpenTransactionsMax) +
-             " transactions with " + std::to_string(api::kOpenPartitionsMax) +
+             " partitions (fewer on a commit log with small entries), and " +
+             std::to_string(api::kOpenTransactionsMax) + " transactions with " +
+             std::to_string(api::kOpenPartitionsMax) +
              " partitions in all may be open; abort, and write less in one transaction.";
     default: return group_refusal_text(refusal);
   }

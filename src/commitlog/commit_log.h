@@ -7,7 +7,8 @@
 // barriers are the duties of the engine (docs/design.md, "Commit log").
 //
 // `read` and `read_floor` are linearizable: they see every create and raise that was answered
-// before they began. `read` never returns an entry that a later recovery could drop.
+// before they began. The exception is a log whose `absence_is_proof` is false. `read` never returns
+// an entry that a later recovery could drop.
 //
 // Error not_found of any call says that the log itself is gone: removed or replaced under us. What
 // was acknowledged may be lost, and nothing more may be acknowledged; the engine halts.
@@ -27,6 +28,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/result.h"
+#include "commitlog/limits.h"
 #include "rt/task.h"
 
 namespace weir::commitlog {
@@ -66,6 +68,16 @@ class CommitLog {
   /// True if each entry is a request of its own to a store elsewhere, so that a replay had better
   /// ask for many at once, by name.
   virtual bool reads_one_by_one() const { return false; }
+  /// False if an answer may come from a replica that was left behind. Such a one shows a prefix of
+  /// the log: an entry that exists may read as absent, the floor may seem lower, and a create may
+  /// be refused as lying beyond the tail. Entries that are found, and wins, are always true, so
+  /// only a win proves where the log ends. Such a log guards its floor. The answer may turn false
+  /// at any time, when the log gets more replicas.
+  virtual bool absence_is_proof() const { return true; }
+  /// Returns the size of the largest entry, from kEntryBytesMin to kEntryBytesMax. It does not
+  /// change once any request has succeeded. A log that allows less than kEntryBytesMax guards its
+  /// floor, so no broker writes the commands of another, whose limit might differ.
+  virtual std::size_t entry_bytes_max() const { return kEntryBytesMax; }
   /// Names the log in messages, without secrets: "file:///srv/weir/log/0".
   virtual std::string describe() const = 0;
 

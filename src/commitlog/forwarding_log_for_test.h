@@ -25,6 +25,8 @@ class ForwardingLog : public CommitLog {
   rt::Task<Result<void>> remove(Position first, Position last) override {
     return inner_.remove(first, last);
   }
+  bool absence_is_proof() const override { return inner_.absence_is_proof(); }
+  std::size_t entry_bytes_max() const override { return inner_.entry_bytes_max(); }
 
  protected:
   CommitLog& inner_;

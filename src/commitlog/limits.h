@@ -11,6 +11,8 @@ namespace weir::commitlog {
 /// No log takes a larger entry. An entry carries at most 1 MiB of inline records and its commands;
 /// this leaves room for a batch at the greatest `message.max.bytes` that is usual.
 inline constexpr std::size_t kEntryBytesMax = 16u << 20;
+/// Every log takes entries of this size. It lies below the million bytes that a NATS server takes.
+inline constexpr std::size_t kEntryBytesMin = 960u << 10;
 
 /// A broker tries this often to raise the floor while others raise it too.
 inline constexpr int kFloorAttemptsMax = 16;
@@ -32,6 +34,7 @@ inline constexpr Duration kFileLockWaitMax = 5s;
 inline constexpr Duration kFileLockPauseFirst = 20us;
 inline constexpr Duration kFileLockPauseMax = 2ms;
 
+static_assert(kEntryBytesMin <= kEntryBytesMax);
 static_assert(kEntryBytesMax < kFileSegmentBytesTarget);
 static_assert(kFileSegmentBytesTarget + kEntryBytesMax < kFileDamageBytesMax);
 static_assert(kFileLockPauseFirst <= kFileLockPauseMax);

@@ -1,6 +1,7 @@
 // Limits of the engine, named with units.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -14,14 +15,32 @@ inline constexpr std::size_t kEntryCommandsMax = 4'096;
 /// What one command may take, uncompressed and with its inline records; all commands of an entry
 /// together take no more. The rest of an entry is for its header and each command's type and
 /// length. Every other limit on the size of a command follows from this one.
-inline constexpr std::size_t kCommandBytesMax = commitlog::kEntryBytesMax - kEntryCommandsMax * 32;
+constexpr std::size_t command_bytes_in(std::size_t entry_bytes) {
+  return entry_bytes - kEntryCommandsMax * 32;
+}
+/// That limit on the logs with the largest entries, and on those with the smallest. A command that
+/// may exceed the second must be sized by `Proposer::command_bytes_max`.
+inline constexpr std::size_t kCommandBytesMax = command_bytes_in(commitlog::kEntryBytesMax);
+inline constexpr std::size_t kCommandBytesMin = command_bytes_in(commitlog::kEntryBytesMin);
 /// An entry takes no further command once its commands have this size, so that a fold stays short.
 inline constexpr std::size_t kEntryCommandBytesMax = 2u << 20;
 /// Spans of one AppendSpans command.
 inline constexpr std::size_t kSpansPerCommandMax = 4'096;
-/// Records of one inline flush, in whole MiB. A span is described in less than 128 bytes.
+/// A span is described in less than this. So is a marker of a transaction, together with its bytes.
+inline constexpr std::size_t kSpanDescriptionBytes = 128;
+static_assert((kSpansPerCommandMax + 1) * kSpanDescriptionBytes < kCommandBytesMin);
+/// Records of one inline flush, in whole MiB.
 inline constexpr std::size_t kInlineBytesMax =
-    (kCommandBytesMax - kSpansPerCommandMax * 128) >> 20 << 20;
+    (kCommandBytesMax - kSpansPerCommandMax * kSpanDescriptionBytes) >> 20 << 20;
+/// Records of an inline flush of so many batches, where a command may take `command_bytes`.
+constexpr std::size_t inline_bytes_in(std::size_t command_bytes, std::size_t batches) {
+  const std::size_t spans = std::min(batches, kSpansPerCommandMax);
+  return std::min(kInlineBytesMax, command_bytes - (spans + 1) * kSpanDescriptionBytes);
+}
+/// Partitions of a transaction that one command can end, beside the longest transactional id.
+constexpr std::size_t transaction_partitions_in(std::size_t command_bytes) {
+  return (command_bytes - (33u << 10)) / kSpanDescriptionBytes;
+}
 /// Topics of one CreateTopics command.
 inline constexpr std::size_t kTopicsPerCommandMax = 1'000;
 /// Commands numbered but not yet folded; more are refused as unavailable.

@@ -16,10 +16,12 @@ void pay_for_requests(Options& out) {
   out.tail_check = 2min;
 }
 
-}  // namespace
+bool is_free(objstore::StoreKind kind) {
+  return kind == objstore::StoreKind::local || kind == objstore::StoreKind::nats;
+}
 
-void suit_stores(objstore::StoreKind store, objstore::StoreKind log, Options& out) {
-  if (store == objstore::StoreKind::local && log == objstore::StoreKind::local) return;
+void suit_prices(objstore::StoreKind store, objstore::StoreKind log, Options& out) {
+  if (is_free(store) && is_free(log)) return;
   pay_for_requests(out);
   if (log == objstore::StoreKind::s3 || log == objstore::StoreKind::gcs) {
     out.inline_bytes = 640u << 10;
@@ -28,13 +30,24 @@ void suit_stores(objstore::StoreKind store, objstore::StoreKind log, Options& ou
     out.beat.inline_length = 50ms;
     out.beat.gathering = 10ms;
   }
-  if (log == objstore::StoreKind::local) {
+  if (is_free(log)) {
     // Only uploads are paid for.
     out.beat.entries_cost = false;
     out.session_timeout = 9s;
     out.poll_idle.reset();
     out.poll_busy = 100ms;
   }
+}
+
+}  // namespace
+
+void suit_stores(objstore::StoreKind store, objstore::StoreKind log, Options& out) {
+  suit_prices(store, log, out);
+  if (log != objstore::StoreKind::nats) return;
+  // A look at the log is one small message each way.
+  out.poll_busy = 10ms;
+  out.poll_quiet = 250ms;
+  out.tail_check = 5s;
 }
 
 }  // namespace weir::engine

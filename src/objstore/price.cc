@@ -5,13 +5,15 @@
 namespace weir::objstore {
 
 std::string_view to_string(StoreKind kind) {
-  static constexpr std::array<std::string_view, 4> kNames = {"local", "s3", "s3_express", "gcs"};
+  static constexpr std::array<std::string_view, 5> kNames = {"local", "s3", "s3_express", "gcs",
+                                                             "nats"};
   return kNames[static_cast<std::size_t>(kind)];
 }
 
 PriceTable list_prices(StoreKind kind) {
   switch (kind) {
-    case StoreKind::local: return {};
+    case StoreKind::local:
+    case StoreKind::nats: return {};
     case StoreKind::s3:
       return {.write = 0.005, .read = 0.0004, .list = 0.005, .stored_gigabyte = 0.023};
     case StoreKind::s3_express:
@@ -29,7 +31,8 @@ PriceTable list_prices(StoreKind kind) {
 
 std::string_view price_source(StoreKind kind) {
   switch (kind) {
-    case StoreKind::local: return "no price";
+    case StoreKind::local:
+    case StoreKind::nats: return "no price";
     case StoreKind::s3: return "aws.amazon.com/s3/pricing, us-east-1, November 2026";
     case StoreKind::s3_express:
       return "aws.amazon.com/s3/pricing, Express One Zone, us-east-1, November 2026";

@@ -15,7 +15,7 @@
 
 namespace weir::objstore {
 
-enum class StoreKind : unsigned char { local, s3, s3_express, gcs };
+enum class StoreKind : unsigned char { local, s3, s3_express, gcs, nats };
 std::string_view to_string(StoreKind kind);
 
 struct PriceTable {

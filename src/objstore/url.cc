@@ -7,7 +7,7 @@
 namespace weir::objstore {
 namespace {
 
-constexpr std::array<std::string_view, 5> kSchemes = {"file", "memory", "null", "s3", "gs"};
+constexpr std::array<std::string_view, 6> kSchemes = {"file", "memory", "null", "s3", "gs", "nats"};
 
 template <class Names>
 std::string joined(const Names& names) {
@@ -129,6 +129,10 @@ Result<StoreUrl> parse_store_url(std::string_view raw, const Variables& variable
   if (!path) return std::unexpected(std::move(path).error());
   url.path = std::move(*path);
   while (url.path.size() > 1 && url.path.ends_with('/')) url.path.pop_back();
+  if (url.scheme == "nats") {
+    if (url.authority.empty()) return wrong(raw, "expected nats://HOST:PORT/NAME");
+    return url;
+  }
   bool bucket = url.scheme == "s3" || url.scheme == "gs";
   if (bucket && url.authority.empty()) return wrong(raw, "expected " + url.scheme + "://BUCKET/…");
   if (bucket && url.authority.find_first_of(":@&") != std::string::npos)

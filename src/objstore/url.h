@@ -3,6 +3,7 @@
 //   file:///srv/weir?sync=none      a directory
 //   memory://   null://             nothing that lasts
 //   s3://bucket/prefix?region=…     read by the driver of that scheme
+//   nats://host:4222/name?…         the same; only for a commit log
 //
 // `${VAR}` expands before anything else is read. Percent escapes count in path and option values.
 // An error message names what is wrong and what is known; of
@@ -23,7 +24,7 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 
 struct StoreUrl {
   std::string scheme;     // lower case
-  std::string authority;  // bucket; empty for file, memory, null
+  std::string authority;  // bucket, or servers with a password; empty for file, memory, null
   std::string path;       // with its leading '/'; without trailing ones
   std::map<std::string, std::string, std::less<>> options;
 };
@@ -33,7 +34,7 @@ struct StoreUrl {
 Result<std::string> expand_variables(std::string_view text, const Variables& variables);
 
 /// Expands variables and splits the URL into its parts. Checks the form and the scheme (file,
-/// memory, null, s3, gs), not the options.
+/// memory, null, s3, gs, nats), not the options.
 Result<StoreUrl> parse_store_url(std::string_view text, const Variables& variables);
 
 /// Fails with `invalid_argument` if the URL has an option that is not among `known`.

@@ -29,6 +29,8 @@ bool has_security(const state::State& state) {
 /// A damaged entry can be passed while a peer lives that folded it before it was damaged: that
 /// peer's next snapshot lies behind it.
 rt::Task<Result<void>> LogPoller::catch_up(MonoTime deadline) {
+  // An earlier call may have met a replica that was left behind.
+  if (parts_.follower.vanished()) co_await parts_.follower.check_tail();
   WEIR_CO_TRY(co_await parts_.snapshotter.load_newest());
   Result<void> replayed = co_await parts_.follower.replay();
   // Snapshots are removed and the log is truncated while we read: a newer one is there then.
@@ -64,7 +66,9 @@ rt::Task<Result<void>> LogPoller::catch_up(MonoTime deadline) {
   if (replayed && !parts_.follower.halted().empty())
     co_return fail(ErrorCode::configuration, parts_.follower.halted());
   if (replayed && parts_.follower.vanished())
-    co_return fail(ErrorCode::configuration, parts_.follower.trouble());
+    co_return fail(
+        parts_.log.absence_is_proof() ? ErrorCode::configuration : ErrorCode::unavailable,
+        parts_.follower.trouble());
   co_return replayed;
 }
 

@@ -18,7 +18,7 @@ namespace {
 void ignore(api::Outcome&, std::int64_t) {}
 
 /// Proposes `items`, which `fill` adds one by one, as commands of at most kTopicsPerCommandMax
-/// items and kCommandBytesMax each, and gives each its outcome. All arguments belong to the
+/// items that fit the log, and gives each its outcome. All arguments belong to the
 /// awaiting coroutine.
 template <class Command, class Item, class Out, class Fill, class OnValue>
 rt::Task<void> propose_all(Proposer& proposer, std::vector<Item>& items, std::vector<Out>& outcomes,
@@ -29,7 +29,7 @@ rt::Task<void> propose_all(Proposer& proposer, std::vector<Item>& items, std::ve
     Command command;
     for (std::size_t i = first; i < first + count; ++i) fill(command, items[i], outcomes[i]);
     Proposal proposal = make_proposal(std::exchange(command, {}));
-    if (proposal.body.size() > kCommandBytesMax && count > 1) {
+    if (proposal.body.size() > proposer.command_bytes_max() && count > 1) {
       count_max = count / 2;
       continue;
     }

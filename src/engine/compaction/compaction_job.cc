@@ -193,9 +193,9 @@ rt::Task<Result<void>> CompactionJob::compact_runs(PartitionCompactor& compactor
     if (!*run) co_return Result<void>{};
     api::PartitionRef at = (*run)->replacement.at;
     const std::size_t spans = (*run)->replacement.spans.size();
-    const bool full =
-        gathered_bytes_ + (*run)->bytes > gather_bytes_max(context_) ||
-        !fits_one_command({.runs = gathered_.size() + 1, .spans = gathered_spans_ + spans});
+    const bool full = gathered_bytes_ + (*run)->bytes > gather_bytes_max(context_) ||
+                      !fits_one_command(context_, {.runs = gathered_.size() + 1,
+                                                   .spans = gathered_spans_ + spans});
     if (full || ((*run)->last && !first)) WEIR_CO_TRY(co_await write_gathered());
     // Behind a run that was refused nothing may go: it could be the tombstone of what is still
     // there.

@@ -21,9 +21,12 @@ constexpr Duration kGraceAlone = 2s;
 constexpr Duration kGraceWithPeers = 5s;
 /// How often a member is looked at that has not been heard since an outage.
 constexpr Duration kLookAgain = 500ms;
+
 /// So many members fit into one command, whatever their names.
-constexpr std::size_t kMembersAtOnce =
-    std::min(kMembersPerCommandMax, kCommandBytesMax / (2 * state::kGroupTextBytesMax + 32));
+std::size_t members_at_once(const Proposer& proposer) {
+  return std::min(kMembersPerCommandMax,
+                  proposer.command_bytes_max() / (2 * state::kGroupTextBytesMax + 32));
+}
 
 bool holds_up_rebalance(const state::GroupTable& table, const std::string& id,
                         const std::string& member) {
@@ -282,8 +285,9 @@ rt::Task<void> GroupLiveness::expire_after_proof(std::vector<Suspect> silent) {
 }
 
 void GroupLiveness::vouch(const std::vector<Suspect>& members) {
-  for (std::size_t first = 0; first < members.size(); first += kMembersAtOnce) {
-    const std::size_t end = std::min(members.size(), first + kMembersAtOnce);
+  const std::size_t at_once = members_at_once(parts_.proposer);
+  for (std::size_t first = 0; first < members.size(); first += at_once) {
+    const std::size_t end = std::min(members.size(), first + at_once);
     state::command::VouchMembers command;
     for (std::size_t i = first; i < end; ++i) {
       if (command.groups.empty() || command.groups.back().group_id != members[i].group)
@@ -296,8 +300,9 @@ void GroupLiveness::vouch(const std::vector<Suspect>& members) {
 }
 
 void GroupLiveness::expire(const std::vector<Suspect>& members) {
-  for (std::size_t first = 0; first < members.size(); first += kMembersAtOnce) {
-    const std::size_t end = std::min(members.size(), first + kMembersAtOnce);
+  const std::size_t at_once = members_at_once(parts_.proposer);
+  for (std::size_t first = 0; first < members.size(); first += at_once) {
+    const std::size_t end = std::min(members.size(), first + at_once);
     state::command::ExpireMembers command;
     for (std::size_t i = first; i < end; ++i) {
       const Suspect& member = members[i];

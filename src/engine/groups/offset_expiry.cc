@@ -21,7 +21,13 @@ constexpr Duration kClockDriftMax = 10min;
 constexpr int kPositionsSeenMax = 1'024;
 /// An offset takes less than this in a command; a group counts as so many offsets as its id takes.
 constexpr std::size_t kItemBytes = 64;
-static_assert(2 * kExpiredOffsetsPerCommandMax * kItemBytes <= kCommandBytesMax);
+
+/// A command is closed when it has so many offsets, and its last group adds at most as many again.
+std::size_t offsets_at_once(const Proposer& proposer) {
+  return std::min(
+      kExpiredOffsetsPerCommandMax,
+      (proposer.command_bytes_max() - 2 * state::kGroupTextBytesMax) / (2 * kItemBytes));
+}
 
 /// Position and guard are the fold's; see ExpireOffsets.
 state::command::ExpireOffsets::ExpiredGroup begin_group(const state::Group& group) {
@@ -121,11 +127,10 @@ std::vector<OffsetExpiry::Old> OffsetExpiry::old_offsets(const state::Group& gro
   if (has_members && !subscriptions_are_known(state.groups(), group)) return {};
   std::set<std::string, std::less<>> read;
   if (has_members && group.consumer() == nullptr) read = topics_read(state.groups(), group);
+  const std::size_t at_once = offsets_at_once(parts_.proposer);
   std::vector<Old> old;
   state.offsets().visit(group, [&](const state::GroupOffset& offset) {
-    if (old.size() >= kExpiredOffsetsPerCommandMax ||
-        !is_old(offset->committed_at, offset->commit_ms))
-      return;
+    if (old.size() >= at_once || !is_old(offset->committed_at, offset->commit_ms)) return;
     if (has_members) {
       const api::TopicInfo* topic = state.topic(offset.at().topic);
       if (topic == nullptr || read.contains(topic->name)) return;
@@ -145,6 +150,7 @@ rt::Task<void> OffsetExpiry::expire_if_due() {
   if (!co_await parts_.follower.barrier(parts_.loop.now() + kProofWait)) co_return;
   update_cutoffs();
   state::command::ExpireOffsets command;
+  const std::size_t at_once = offsets_at_once(parts_.proposer);
   std::size_t count = 0;
   parts_.follower.state().groups().visit("", [&](const state::Group& group) {
     if (!is_preferred(parts_.follower.state(), parts_.proposer.incarnation(), group->id))
@@ -158,10 +164,10 @@ rt::Task<void> OffsetExpiry::expire_if_due() {
     command.groups.push_back(std::move(expired));
     count += old.size() + 1 + group->id.size() / kItemBytes;
     // What is left comes with the next look.
-    return count < kExpiredOffsetsPerCommandMax;
+    return count < at_once;
   });
   if (!command.groups.empty()) parts_.proposer.submit(make_proposal(command), nullptr);
-  if (count >= kExpiredOffsetsPerCommandMax) due_ = parts_.loop.now() + 1s;
+  if (count >= at_once) due_ = parts_.loop.now() + 1s;
 }
 
 }  // namespace weir::engine

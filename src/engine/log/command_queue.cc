@@ -17,6 +17,8 @@ static_assert(kEntryCommandsMax < state::kEntryCommandsMax);
 
 /// The fields of fixed size in a command with inline spans take less than this.
 constexpr std::size_t kFixedFieldsBytes = 128;
+constexpr const char* kLargerEntriesRemedy =
+    ", or raise max_payload of the NATS servers and restart the brokers";
 
 std::size_t varying_bytes(const state::command::AppendSpans& command) {
   return command.columns.size() + command.transactions.size();
@@ -25,6 +27,12 @@ std::size_t varying_bytes(const state::command::EndTransaction& command) {
   return command.columns.size() + command.transactional_id.size();
 }
 
+bool is_abandoned(const PendingCommand& command) {
+  return command.sink && command.sink->abandoned();
+}
+
+}  // namespace
+
 std::size_t bytes_of(const Proposal& proposal) {
   if (!proposal.inline_spans) return proposal.body.size();
   const auto varying = [](const auto& command) { return varying_bytes(command); };
@@ -32,17 +40,12 @@ std::size_t bytes_of(const Proposal& proposal) {
          proposal.inline_data.size();
 }
 
-bool is_abandoned(const PendingCommand& command) {
-  return command.sink && command.sink->abandoned();
-}
-
-}  // namespace
-
 Result<void> CommandQueue::push(PendingCommand command) {
-  if (const std::size_t bytes = bytes_of(command.proposal); bytes > kCommandBytesMax)
+  if (const std::size_t bytes = bytes_of(command.proposal); bytes > bytes_max_)
     return fail(ErrorCode::too_large,
                 "the change takes " + std::to_string(bytes) + " bytes, and the commit log allows " +
-                    std::to_string(kCommandBytesMax) + "; send less in one request");
+                    std::to_string(bytes_max_) + "; send less in one request" +
+                    (bytes_max_ < kCommandBytesMax ? kLargerEntriesRemedy : ""));
   const std::size_t body = command.proposal.body.size();
   if (commands_.size() >= kPendingCommandsMax ||
       (body > kSmallCommandBytes && body_bytes_ + body > kPendingCommandBytesMax))
@@ -74,7 +77,7 @@ Offer CommandQueue::collect(std::size_t skipped, std::size_t commands_max) {
   std::size_t inline_bytes = 0;
   for (PendingCommand& command : commands_) {
     Proposal& proposal = command.proposal;
-    if (bytes + bytes_of(proposal) > kCommandBytesMax) break;
+    if (count > 0 && bytes + bytes_of(proposal) > bytes_max_) break;
     bytes += bytes_of(proposal);
     inline_bytes += proposal.inline_data.size();
     if (++count > skipped) {

@@ -12,6 +12,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/limits.h"
 #include "engine/log/offer.h"
 #include "engine/log/proposal.h"
 
@@ -24,11 +25,17 @@ struct PendingCommand {
   MonoTime since{};
 };
 
+/// Returns what the command counts against the limit of an entry, inline records included.
+std::size_t bytes_of(const Proposal& proposal);
+
 class CommandQueue {
  public:
   enum class Which : std::uint8_t { any, with_sink };
 
   explicit CommandQueue(Incarnation incarnation = {}) : incarnation_(incarnation) {}
+
+  /// Lowers what the commands of one entry may take. Call this before the first offer.
+  void limit_to(std::size_t command_bytes) { bytes_max_ = command_bytes; }
 
   /// Appends a command. Errors: too_large; unavailable when too much is pending.
   Result<void> push(PendingCommand command);
@@ -78,6 +85,7 @@ class CommandQueue {
   Incarnation incarnation_;
   std::deque<PendingCommand> commands_;
   CommandCounter first_{0};
+  std::size_t bytes_max_ = kCommandBytesMax;
   std::size_t body_bytes_ = 0;
   /// This many commands at the front are in a create that may land. The second count leaves out the
   /// latest create.

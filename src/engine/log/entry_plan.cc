@@ -35,7 +35,7 @@ std::size_t bytes_of(const Offer& offer) {
   return bytes;
 }
 
-EntryPlan plan_entry(std::vector<Offer> offers) {
+EntryPlan plan_entry(std::vector<Offer> offers, std::size_t command_bytes_max) {
   EntryPlan plan;
   std::optional<Offer> last;
   std::vector<Incarnation> closed;
@@ -49,7 +49,7 @@ EntryPlan plan_entry(std::vector<Offer> offers) {
     const std::size_t count = offer.group.commands.size() + kGroupAsCommands;
     const bool stands_last = advances_horizon(offer);
     const bool fits =
-        items == 0 || (bytes + size <= kCommandBytesMax && command_bytes < kEntryCommandBytesMax &&
+        items == 0 || (bytes + size <= command_bytes_max && command_bytes < kEntryCommandBytesMax &&
                        items + count <= kEntryCommandsMax && !(stands_last && last));
     if (!fits || stands_last) closed.push_back(owner);
     if (!fits) continue;

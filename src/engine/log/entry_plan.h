@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "engine/limits.h"
 #include "engine/log/offer.h"
 
 namespace weir::engine {
@@ -21,6 +22,6 @@ struct EntryPlan {
 /// Counts the bodies of the commands and the inline records.
 std::size_t bytes_of(const Offer& offer);
 /// Each offer must fit an entry by itself.
-EntryPlan plan_entry(std::vector<Offer> offers);
+EntryPlan plan_entry(std::vector<Offer> offers, std::size_t command_bytes_max = kCommandBytesMax);
 
 }  // namespace weir::engine

@@ -22,8 +22,8 @@ class EntrySchedule {
   virtual std::optional<MonoTime> next_entry() = 0;
   /// Tells whether all other brokers are expected to leave the writing to the sequencer.
   virtual bool writes_for_all() const = 0;
-  /// Returns the offers for the next position, the most urgent first. Requires that `next_entry`
-  /// has just returned a time.
+  /// Returns the offers for the next position, the most urgent first; an entry that only proves a
+  /// barrier has none. Requires that `next_entry` has just returned a time.
   virtual std::vector<Offer> begin_entry() = 0;
   virtual void end_entry(Ending ending) = 0;
 };

@@ -208,7 +208,8 @@ EntryWriter::Attempt EntryWriter::build_attempt() {
   Attempt attempt{.fsm = CreateFsm(parts_.log.guards_floor() ? local : remote)};
   attempt.at = parts_.follower.next();
   attempt.nonce = parts_.random.id128<Nonce>();
-  const EntryPlan plan = plan_entry(schedule_->begin_entry());
+  const EntryPlan plan =
+      plan_entry(schedule_->begin_entry(), command_bytes_in(parts_.log.entry_bytes_max()));
   attempt.commands = plan.commands;
   state::EntryHeader header = next_header();
   header.nonce = attempt.nonce;

@@ -165,6 +165,12 @@ void Follower::note_vanished(bool vanished) {
 }
 
 std::string Follower::trouble() const {
+  if (vanished_ && !log_.absence_is_proof())
+    return "the commit log at " + log_.describe() + " lacks position " +
+           std::to_string(next().value - 1) +
+           ", which this broker has folded. A replica that is cut off from the others answers so "
+           "for some seconds. If it lasts, the log was rolled back: stop all brokers of this "
+           "cluster and restore one consistent copy";
   if (vanished_)
     return "the store shows nothing of the commit log at " + log_.describe() +
            "; check the way to the store, and restore the log from a copy if it was removed";
@@ -282,16 +288,28 @@ rt::Task<void> Follower::prove_barriers() {
       note_barriers_proved(covers);
       continue;
     }
+    if (!log_.absence_is_proof()) {
+      co_await prove_by_entry(covers);
+      continue;
+    }
     auto found = co_await read_next();
     while (found && *found && barrier_proved_ < covers) found = co_await read_next();
     if (found) {
-      note_barriers_proved(covers);
+      // The read itself may have shown that the log has replicas now.
+      if (log_.absence_is_proof()) note_barriers_proved(covers);
     } else {
       logger_.warn("barrier_read_failed", {{"error", describe(found.error())}});
       co_await rt::sleep_for(loop_, kReadRetryPause);
     }
   }
   barrier_running_ = false;
+}
+
+rt::Task<void> Follower::prove_by_entry(std::uint64_t covers) {
+  barrier_by_entry_ = covers;
+  hooks_.entry_wanted();
+  // No deadline: the writer tries until it wins, and those who wait have deadlines of their own.
+  while (wants_entry() && halted_.empty() && !stopping_) co_await barrier_done_.wait();
 }
 
 /// Returns nothing if the entry is absent.
@@ -327,6 +345,8 @@ rt::Task<void> Follower::check_tail() {
   // The store may have come back between the first answer and the others.
   if (!*stored) stored = co_await nonce_at(*at);
   if (!stored || *stored == nonce || state_.position() != at) co_return;
+  // A replica that was left behind looks like a log that was rolled back, but it passes.
+  if (!*stored && !log_.absence_is_proof()) co_return note_vanished(true);
   const std::string entry =
       "the log entry at " + log_.describe() + " position " + std::to_string(at->value);
   if (*stored)

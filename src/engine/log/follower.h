@@ -3,7 +3,9 @@
 // It owns the cluster state. Entries arrive from the entry writer that won or lost a position, from
 // a poll, from a barrier and from other brokers. Only the next one is folded, so these sides need
 // not know of each other. A barrier is proved by reading the next position as absent, started after
-// the request, here or at the sequencer; waiting requests share one proof.
+// the request, here or at the sequencer; waiting requests share one proof. Where an absence
+// is no proof (commit_log.h), the entry writer proves it by winning a position, with an empty entry
+// if it has nothing else to write.
 //
 // A result counts only as log_proof.h says; when the log begins beyond our position, `truncated`
 // says so, and the engine starts anew from a snapshot.
@@ -32,7 +34,7 @@ namespace weir::engine {
 
 class Follower {
  public:
-  /// How the follower tells its owner what happened. The first two may not suspend.
+  /// How the follower tells its owner what happened. Only `follow_tail` may suspend.
   struct Hooks {
     /// Is called right after each entry was folded.
     std::function<void(const state::EntryView&, const state::Folded&)> after_fold;
@@ -41,6 +43,8 @@ class Follower {
     /// Has another broker prove where the log ends, and folds that far. Returns false if it could
     /// not. It may be null.
     std::function<rt::Task<bool>()> follow_tail = nullptr;
+    /// Is called when `wants_entry` becomes true. It may be null if absences are proofs.
+    std::function<void()> entry_wanted = nullptr;
   };
   Follower(rt::Loop& loop, commitlog::CommitLog& log, Logger& logger, DecisionRing& decisions,
            Duration grace, Hooks hooks);
@@ -67,6 +71,7 @@ class Follower {
   void note_truncated(Position at);
   /// The store shows nothing of the log, neither our last entry nor its beginning. That may be a
   /// fault on the way to it, so nothing is believed or written until `check_tail` finds it again.
+  /// Where an absence is no proof, the same holds while only our last entry is missing.
   bool vanished() const { return vanished_; }
   /// Says why the log could not be read for some seconds. The text is empty if all is well.
   std::string trouble() const;
@@ -93,8 +98,10 @@ class Follower {
   /// absent.
   std::uint64_t barriers_wanted() const { return barrier_wanted_; }
   void note_barriers_proved(std::uint64_t wanted);
+  /// Tells whether a barrier waits that only a win can prove.
+  bool wants_entry() const { return barrier_by_entry_ > barrier_proved_; }
   /// Checks that the last folded entry is still in the log as folded; halts if the store was rolled
-  /// back.
+  /// back and that is proved.
   rt::Task<void> check_tail();
 
   void halt(std::string why);
@@ -119,6 +126,7 @@ class Follower {
   void note_read();
   rt::Task<Result<std::optional<Nonce>>> nonce_at(Position at);
   rt::Task<void> prove_barriers();
+  rt::Task<void> prove_by_entry(std::uint64_t covers);
   Result<void> check_level(FeatureLevel level, const std::string& where);
   /// Reads the entries from `from` on, side by side, up to the first absent one.
   rt::Task<Result<std::vector<SharedBytes>>> read_ahead(Position from);
@@ -144,6 +152,8 @@ class Follower {
   std::uint64_t barrier_proved_ = 0;
   /// The barriers up to this one must be proved at the store.
   std::uint64_t barrier_at_store_ = 0;
+  /// The barriers up to this one wait for a win.
+  std::uint64_t barrier_by_entry_ = 0;
   bool barrier_running_ = false;
   std::size_t barriers_waiting_ = 0;
   std::uint64_t bytes_folded_ = 0;

@@ -81,6 +81,7 @@ rt::Task<Result<state::CommandOutcome>> Proposer::propose(Proposal proposal, Mon
 }
 
 rt::Task<void> Proposer::run() {
+  queue_.limit_to(command_bytes_max());
   co_await writer_.run();
   drop_front(queue_.size());
 }

@@ -49,6 +49,8 @@ class Proposer {
   /// Returns a number that, with the incarnation, gives an uploaded object a unique name.
   std::uint64_t next_object_number() { return ++object_number_; }
 
+  /// Returns what one command may take on this log, at least kCommandBytesMin.
+  std::size_t command_bytes_max() const { return command_bytes_in(parts_.log.entry_bytes_max()); }
   std::size_t pending() const { return queue_.size(); }
   /// These two tell whether the log takes entries; see EntryWriter.
   Duration stalled_for() const { return writer_.stalled_for(); }

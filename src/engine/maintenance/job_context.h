@@ -48,6 +48,6 @@ std::int64_t unmerged_lag_ms(const MaintenanceOptions& rules);
 std::uint64_t memory_weight_of(const JobContext& context, const api::TopicInfo& topic);
 
 // No item of AdvanceStart, ForgetSegments or ExpireProducers takes more bytes than this.
-static_assert(kItemsPerCommandMax * 128 < kCommandBytesMax);
+static_assert(kItemsPerCommandMax * 128 < kCommandBytesMin);
 
 }  // namespace weir::engine

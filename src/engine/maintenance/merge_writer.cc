@@ -25,7 +25,7 @@ std::span<const MergeRun> take_runs(std::span<const MergeRun>& runs, std::uint64
   std::size_t count = 1;
   for (std::uint64_t bytes = runs.front().bytes; count < runs.size(); ++count) {
     bytes += runs[count].bytes;
-    if (bytes > bytes_max || !fits_one_command({.runs = count + 1})) break;
+    if (bytes > bytes_max || count == kRunsPerReplacementMax) break;
   }
   return std::exchange(runs, runs.subspan(count)).first(count);
 }
@@ -140,7 +140,7 @@ rt::Task<Result<void>> MergeWriter::write_runs(Pass& pass, std::span<const Merge
     if (!slice) co_return std::unexpected(slice.error());
     for (ReplacementRun& run : *slice) {
       const bool full = bytes > context_.rules().merge_segment_bytes ||
-                        !fits_one_command({.spans = spans + run.spans.size()});
+                        !fits_one_command(context_, {.spans = spans + run.spans.size()});
       if (full) {
         const auto done = std::exchange(runs, runs.subspan(gathered.size()));
         WEIR_CO_TRY(co_await commit(pass, done, std::exchange(gathered, {})));

@@ -21,10 +21,13 @@ constexpr Duration kUploadRetryPause = 200ms;
 /// Uploads that were too slow for the horizon are made again.
 constexpr int kCommitAttemptsMax = 3;
 constexpr std::size_t kSpansPerReplacementMax = 32'768;
-static_assert(state::kSpansPerRunMax <= kSpansPerReplacementMax);
 static_assert(kMergeSpansPerPartition <= state::kSpansPerRunMax);
-// A run is encoded in less than 128 bytes, a span in less than 64.
-static_assert(kRunsPerReplacementMax * 128 + kSpansPerReplacementMax * 64 < kCommandBytesMax);
+
+/// A run is encoded in less than 128 bytes, a span in less than 64.
+constexpr std::size_t spans_in(std::size_t command_bytes) {
+  return std::min(kSpansPerReplacementMax, (command_bytes - kRunsPerReplacementMax * 128) / 64);
+}
+static_assert(state::kSpansPerRunMax <= spans_in(kCommandBytesMin));
 
 struct BatchFacts {
   std::int32_t batches = 0;
@@ -233,8 +236,9 @@ void seal(FinalSpan& span, Sealing sealing) {
   span.batches = std::move(bytes);
 }
 
-bool fits_one_command(ReplacementSize size) {
-  return size.runs <= kRunsPerReplacementMax && size.spans <= kSpansPerReplacementMax;
+bool fits_one_command(const JobContext& context, ReplacementSize size) {
+  return size.runs <= kRunsPerReplacementMax &&
+         size.spans <= spans_in(context.proposer.command_bytes_max());
 }
 
 rt::Task<Result<ReplacementOutcome>> commit_replacement(JobContext& context,

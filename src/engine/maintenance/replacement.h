@@ -49,7 +49,7 @@ struct ReplacementSize {
   std::size_t spans = 0;
 };
 /// Whether so many runs and spans fit into one command. A single run always does.
-bool fits_one_command(ReplacementSize size);
+bool fits_one_command(const JobContext& context, ReplacementSize size);
 
 struct ReplacementOutcome {
   /// The fold's verdict on each run, in order.

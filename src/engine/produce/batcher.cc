@@ -60,7 +60,8 @@ std::size_t Batcher::segment_bytes(std::size_t flush_bytes) const {
 std::size_t Batcher::inline_bytes_max() const {
   bool room = parts_.follower.state().inline_bytes_live() < kInlineBytesLiveMax;
   if (!room || !beat_inline_.value_or(true)) return 0;
-  const std::size_t most = std::min(options_.inline_bytes, kInlineBytesMax);
+  const std::size_t fitting = inline_bytes_in(parts_.proposer.command_bytes_max(), queue_.size());
+  const std::size_t most = std::min(options_.inline_bytes, fitting);
   if (!options_.beat.on) return most;
   // A new sequencer needs a second to learn the load, and allows inline records until then. So a
   // broker takes at most twice its share, or a third, which costs one upload to send across zones.
@@ -102,8 +103,8 @@ void Batcher::flush() {
     return true;
   });
   const std::size_t bytes = std::exchange(queued_bytes_, 0);
-  FlushPlan plan = plan_flush(std::exchange(queue_, {}),
-                              {inline_bytes_max(), segment_bytes(bytes), kSpansPerCommandMax});
+  const FlushLimits limits{inline_bytes_max(), segment_bytes(bytes), kSpansPerCommandMax};
+  FlushPlan plan = plan_flush(std::exchange(queue_, {}), limits);
   last_bytes_ = bytes;
   beat_asked_ = false;
   beat_inline_.reset();

@@ -4,6 +4,7 @@
 
 #include "base/narrow.h"
 #include "engine/produce/flush_compression.h"
+#include "engine/produce/transaction_growth.h"
 #include "engine/segment/stamp.h"
 
 namespace weir::engine {
@@ -143,12 +144,42 @@ bool FlushQueue::usable(const Object& object) const {
   return state.level() >= state::kLevel2 || state.is_registered(object.segment->writer);
 }
 
+/// Returns the producers whose transactions the object, behind those proposed before it, would make
+/// too large to be ended.
+std::set<ProducerId> FlushQueue::overgrown_by(const Object& object) const {
+  const std::size_t most = transaction_partitions_in(parts_.proposer.command_bytes_max());
+  if (most >= api::kPartitionsPerTransactionMax) return {};
+  std::vector<const PlannedObject*> before;
+  for (auto each = objects_.begin(); each->get() != &object; ++each)
+    if ((*each)->stage == Stage::proposed) before.push_back(&(*each)->planned);
+  return overgrown_transactions(parts_.follower.state(), before, object.planned, most);
+}
+
+/// Spans cannot be taken out of a segment, so the other producers have to send theirs again.
+void FlushQueue::refuse_overgrown(Object& object, const std::set<ProducerId>& producers) {
+  parts_.logger.warn(
+      "transaction_too_large",
+      {{"producer", producers.begin()->value},
+       {"partitions_max", transaction_partitions_in(parts_.proposer.command_bytes_max())},
+       {"advice", "write less in one transaction, or raise max_payload of the NATS servers"}});
+  object.stage = Stage::answered;
+  for (const PlannedSpan& span : object.planned.spans) {
+    for (const QueuedBatch& batch : span.batches) {
+      if (producers.contains(batch.item.info.producer))
+        batch.refuse(api::Refusal::transaction_too_large);
+      else
+        batch.fail({ErrorCode::unavailable, "its flush held a transaction that is too large"});
+    }
+  }
+  if (object.segment && !drained_) scope_.spawn(uploader_.discard(*object.segment));
+}
+
 void FlushQueue::state_changed() {
   if (objects_.empty()) return;
   bool held_back = false;
   for (const std::shared_ptr<Object>& object : objects_) {
     if (object->stage != Stage::proposed) continue;
-    held_back = held_back || !usable(*object);
+    held_back = held_back || !usable(*object) || !overgrown_by(*object).empty();
     if (!held_back) continue;
     const bool withdrawn = parts_.proposer.withdraw(*object);
     ENSURE(withdrawn);
@@ -233,6 +264,8 @@ rt::Task<Result<UploadedSegment>> FlushQueue::store(const Object& object,
 }
 
 void FlushQueue::propose(const std::shared_ptr<Object>& object) {
+  if (const std::set<ProducerId> overgrown = overgrown_by(*object); !overgrown.empty())
+    return refuse_overgrown(*object, overgrown);
   if (!object->proposed) {
     object->proposed = parts_.loop.now();
     flush_bytes_.add(object->planned.bytes);

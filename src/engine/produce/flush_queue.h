@@ -7,12 +7,17 @@
 // writer is expired. The fold that causes this also shows that no pending command was applied, so
 // its command and all later ones are taken back then, and proposed again after a new upload.
 //
+// One command must be able to end a transaction. Where entries are too small for all the partitions
+// that the fold allows, an object that would take a transaction beyond what fits is not proposed.
+// That too is judged anew after each fold, so it holds however many brokers a producer writes to.
+//
 // Memory that a request to the store may still read is never changed: such batches are copied
 // before they are stamped. Used on the engine's loop.
 #pragma once
 
 #include <deque>
 #include <memory>
+#include <set>
 
 #include "engine/produce/flush_uploader.h"
 #include "engine/produce/packer.h"
@@ -55,6 +60,8 @@ class FlushQueue {
  private:
   struct Object;
   bool usable(const Object& object) const;
+  std::set<ProducerId> overgrown_by(const Object& object) const;
+  void refuse_overgrown(Object& object, const std::set<ProducerId>& producers);
   rt::Task<void> upload(std::shared_ptr<Object> object);
   rt::Task<Result<UploadedSegment>> store(const Object& object, std::size_t stored_bytes);
   void propose(const std::shared_ptr<Object>& object);

@@ -92,6 +92,8 @@ rt::Task<Result<RegionLoader::Entry>> RegionLoader::read_entry(Position position
   const auto bytes = co_await parts_.log.read(position);
   count_request(bytes && *bytes ? (*bytes)->size() : 0);
   if (bytes && *bytes) co_return Entry{state::decode_entry(**bytes)};
+  if (bytes && !parts_.log.absence_is_proof())
+    co_return fail(ErrorCode::unavailable, "the replica that answered lacks the entry");
   if (bytes) co_return Entry{fail(ErrorCode::not_found, "the entry is absent")};
   if (bytes.error().is(ErrorCode::precondition))
     co_return Entry{fail(ErrorCode::not_found, "the entry is below the floor")};

@@ -110,7 +110,8 @@ std::optional<MonoTime> Sequencer::next_entry() {
   const bool own = parts_.writer.has_own_work() && !sender_.hand_on();
   if (!parts_.options.beat.on && own) return parts_.loop.now();
   const std::vector<OfferDesk::Waiting> all = waiting(own);
-  if (all.empty()) return std::nullopt;
+  if (all.empty())
+    return parts_.follower.wants_entry() ? std::optional(parts_.loop.now()) : std::nullopt;
   EntryTiming::Waiting records;
   std::size_t takers_here = 0;
   for (const OfferDesk::Waiting& each : all) {
@@ -127,7 +128,7 @@ std::optional<MonoTime> Sequencer::next_entry() {
 std::vector<Offer> Sequencer::begin_entry() {
   std::vector<Offer> offers;
   if (!parts_.options.beat.on && desk_.waiting().empty()) {
-    offers.push_back(parts_.queue.offer());
+    if (parts_.writer.has_own_work()) offers.push_back(parts_.queue.offer());
     return offers;
   }
   timing_.note_start(parts_.loop.now(), pace().gap);

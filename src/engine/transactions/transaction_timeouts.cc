@@ -127,6 +127,15 @@ void TransactionTimeouts::abort_due() {
         !is_preferred(parts_.state(), parts_.proposer.incarnation(), id.name))
       continue;
     Proposal proposal = end_proposal(parts_.state(), {id.name, id.current}, parts_.loop.wall_now());
+    // It has grown on a broker that was allowed larger entries. It must not hold up the others.
+    if (const std::size_t bytes = bytes_of(proposal); bytes > parts_.proposer.command_bytes_max()) {
+      parts_.logger.error(
+          "transaction_too_large_to_abort",
+          {{"id", logged_id(id.name)},
+           {"bytes", bytes},
+           {"advice", "raise max_payload of the NATS servers and restart a broker"}});
+      continue;
+    }
     marker_bytes += proposal.inline_data.size();
     if (!parts_.proposer.submit(std::move(proposal), aborts_)) break;
     if (++aborts_->pending == 1) first = &id;
