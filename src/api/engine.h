@@ -93,6 +93,8 @@ struct NewTopic {
 
 struct CreateTopicOutcome : Outcome {
   TopicId id;
+  /// If this is not empty, it says more about a refusal than its usual sentence.
+  std::string reason;
 };
 
 struct GrowTopic {
@@ -180,6 +182,11 @@ class Engine {
 
   virtual rt::Task<std::vector<TimestampAnswer>> find_timestamps(
       std::vector<TimestampQuery> queries, MonoTime deadline) = 0;
+
+  /// These two say why this kind of engine cannot have a topic or a config that Kafka would take,
+  /// or are empty.
+  virtual std::string topic_problem(const NewTopic&) const { return {}; }
+  virtual std::string config_problem(const AlterConfig&) const { return {}; }
 
   /// The first topic is queued before the task first suspends.
   virtual rt::Task<std::vector<CreateTopicOutcome>> create_topics(std::vector<NewTopic> topics,

@@ -42,6 +42,7 @@ std::string_view to_string(Refusal refusal) {
     case Refusal::not_in_transaction: return "not_in_transaction";
     case Refusal::invalid_transaction_state: return "invalid_transaction_state";
     case Refusal::transaction_too_large: return "transaction_too_large";
+    case Refusal::invalid_replication_factor: return "invalid_replication_factor";
   }
   return "unknown";
 }

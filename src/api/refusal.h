@@ -47,6 +47,7 @@ enum class Refusal : std::uint8_t {
   not_in_transaction,         // the transaction that the write belongs to is not open
   invalid_transaction_state,  // contradicts how the transaction stands or has ended
   transaction_too_large,      // too many partitions in it, or too many open transactions
+  invalid_replication_factor,  // the engine cannot keep so many copies
 };
 
 std::string_view to_string(Refusal refusal);

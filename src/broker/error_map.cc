@@ -119,6 +119,7 @@ KafkaError to_kafka(ApiClass api, api::Refusal refusal) {
     case R::topic_exists: return K::topic_already_exists;
     case R::topic_name_collision: return K::invalid_topic_exception;
     case R::invalid_partitions: return K::invalid_partitions;
+    case R::invalid_replication_factor: return K::invalid_replication_factor;
     case R::duplicate_forgotten:
       // Producers take it as a success whose offset is unknown.
       return K::duplicate_sequence_number;

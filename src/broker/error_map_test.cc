@@ -57,6 +57,7 @@ const Case<R> kRefusals[] = {
     {R::stale_registration, kMoveOn},
     {R::unknown_topic, all(K::unknown_topic_or_partition)},
     {R::unknown_partition, all(K::unknown_topic_or_partition)},
+    {R::invalid_replication_factor, all(K::invalid_replication_factor)},
     {R::topic_exists, all(K::topic_already_exists)},
     {R::topic_name_collision, all(K::invalid_topic_exception)},
     {R::invalid_partitions, all(K::invalid_partitions)},
@@ -127,7 +128,7 @@ TEST(ErrorMap, every_refusal_has_its_row) {
     expect_row(c);
     seen.insert(c.key);
   }
-  EXPECT_EQ(seen.size(), static_cast<std::size_t>(R::transaction_too_large) + 1)
+  EXPECT_EQ(seen.size(), static_cast<std::size_t>(R::invalid_replication_factor) + 1)
       << "a row is missing";
 }
 

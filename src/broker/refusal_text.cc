@@ -70,6 +70,9 @@ std::string refusal_text(api::Refusal refusal) {
       return "A topic has at least one partition, never fewer than before, and at most " +
              std::to_string(api::kPartitionsPerTopicMax) +
              "; describe the topic, and ask for more than it has.";
+    case R::invalid_replication_factor:
+      return "The cluster cannot keep so many copies of a partition; ask for a lower replication "
+             "factor.";
     case R::guard_mismatch:
       return "Somebody else changed it at the same time; read it again, then try again.";
     case R::duplicate: return "The batch was appended before; nothing is to be done.";

@@ -7,7 +7,7 @@ namespace {
 
 TEST(RefusalText, every_refusal_has_a_sentence_and_none_is_a_bare_name) {
   EXPECT_EQ(refusal_text(api::Refusal::none), "");
-  for (int i = 1; i <= static_cast<int>(api::Refusal::transaction_too_large); ++i) {
+  for (int i = 1; i <= static_cast<int>(api::Refusal::invalid_replication_factor); ++i) {
     auto refusal = static_cast<api::Refusal>(i);
     std::string text = refusal_text(refusal);
     SCOPED_TRACE(api::to_string(refusal));

@@ -19,8 +19,10 @@ class TopicAdmin {
   TopicAdmin(Follower& follower, Proposer& proposer, rt::Random& random)
       : follower_(follower), proposer_(proposer), random_(random) {}
 
+  /// The topics get random ids, unless `ids` has one for each.
   rt::Task<std::vector<api::CreateTopicOutcome>> create_topics(std::vector<api::NewTopic> topics,
-                                                               MonoTime deadline);
+                                                               MonoTime deadline,
+                                                               std::vector<TopicId> ids = {});
   rt::Task<std::vector<api::Outcome>> delete_topics(std::vector<TopicId> topics, MonoTime deadline);
   rt::Task<std::vector<api::Outcome>> create_partitions(std::vector<api::GrowTopic> topics,
                                                         MonoTime deadline);
