@@ -176,7 +176,9 @@ rt::Task<Result<void>> ClusterCore::ensure_genesis(MonoTime deadline) {
     co_return follower_.state().position() ? Result<void>() : empty;
   }
   founded_ = true;
-  co_return co_await found_cluster({parts_.loop, parts_.random, parts_.log, follower_}, options_,
+  Options founding = options_;
+  if (founding.cluster_id.empty()) founding.cluster_id = suggested_id_;
+  co_return co_await found_cluster({parts_.loop, parts_.random, parts_.log, follower_}, founding,
                                    deadline);
 }
 

@@ -55,6 +55,8 @@ class ClusterCore {
   ClusterCore(Parts parts, Options options);
   /// Must be the first call. The data half is built on the core, so it cannot be one of the parts.
   void attach(DataHalf& data) { data_ = &data; }
+  /// A cluster that `start` founds gets this id, unless the options name one.
+  void suggest_cluster_id(std::string id) { suggested_id_ = std::move(id); }
 
   /// Loads the newest snapshot, replays the log, founds the cluster if the log is empty, and
   /// registers. Errors say what to do. After one that may pass (unavailable, timed_out,
@@ -128,6 +130,7 @@ class ClusterCore {
   TopicAdmin topics_;
   SecurityAdmin security_{follower_, proposer_};
   ProducerIdBlock producer_ids_;
+  std::string suggested_id_;
   bool log_open_ = false;
   bool serving_ = false;
   bool founded_ = false;

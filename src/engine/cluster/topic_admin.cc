@@ -48,15 +48,13 @@ rt::Task<void> propose_all(Proposer& proposer, std::vector<Item>& items, std::ve
 }  // namespace
 
 rt::Task<std::vector<api::CreateTopicOutcome>> TopicAdmin::create_topics(
-    std::vector<api::NewTopic> topics, MonoTime deadline, std::vector<TopicId> ids) {
+    std::vector<api::NewTopic> topics, MonoTime deadline) {
   std::vector<api::CreateTopicOutcome> outcomes(topics.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) outcomes.at(i).id = ids[i];
-  auto fill = [&](state::command::CreateTopics& command, const api::NewTopic& topic,
-                  api::CreateTopicOutcome& outcome) {
+  auto fill = [this](state::command::CreateTopics& command, const api::NewTopic& topic,
+                     api::CreateTopicOutcome& outcome) {
     auto& out = command.topics.emplace_back();
     out.name = topic.name;
-    if (ids.empty()) outcome.id = random_.id128<TopicId>();
-    out.topic_id = outcome.id;
+    out.topic_id = outcome.id = random_.id128<TopicId>();
     out.partitions = topic.partitions;
     out.replication_factor = topic.replication_factor;
     for (const auto& [key, value] : topic.configs) out.configs.push_back({key, value});

@@ -19,10 +19,8 @@ class TopicAdmin {
   TopicAdmin(Follower& follower, Proposer& proposer, rt::Random& random)
       : follower_(follower), proposer_(proposer), random_(random) {}
 
-  /// The topics get random ids, unless `ids` has one for each.
   rt::Task<std::vector<api::CreateTopicOutcome>> create_topics(std::vector<api::NewTopic> topics,
-                                                               MonoTime deadline,
-                                                               std::vector<TopicId> ids = {});
+                                                               MonoTime deadline);
   rt::Task<std::vector<api::Outcome>> delete_topics(std::vector<TopicId> topics, MonoTime deadline);
   rt::Task<std::vector<api::Outcome>> create_partitions(std::vector<api::GrowTopic> topics,
                                                         MonoTime deadline);
