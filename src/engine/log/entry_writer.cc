@@ -205,7 +205,9 @@ state::EntryHeader EntryWriter::next_header() const {
 
 EntryWriter::Attempt EntryWriter::build_attempt() {
   using enum CreateFsm::Log;
-  Attempt attempt{.fsm = CreateFsm(parts_.log.guards_floor() ? local : remote)};
+  // A leader that has no room may have passed the entry to replicas that have.
+  const bool refusals_hold = parts_.log.guards_floor() && parts_.log.absence_is_proof();
+  Attempt attempt{.fsm = CreateFsm(refusals_hold ? local : remote)};
   attempt.at = parts_.follower.next();
   attempt.nonce = parts_.random.id128<Nonce>();
   const EntryPlan plan =
