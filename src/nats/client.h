@@ -62,7 +62,7 @@ struct ClientOptions {
   Duration reconnect_wait_max = 2s;
   /// A server that has been silent this long gets a PING; after twice as long again it is left.
   Duration ping_interval = 2s;
-  /// Above this much unwritten data, requests wait and `publish` refuses.
+  /// `publish` refuses while this much of its own is unwritten. Requests wait with their callers.
   std::size_t outgoing_bytes_max = 32 << 20;
 };
 

@@ -6,7 +6,7 @@
 //   unavailable       nothing was done: no responders, no leader, JetStream is busy (10008)
 //   already_exists    the name or a subject belongs to another stream (10058, 10065)
 //   out_of_space      no room, or a limit of the account or stream (10002, 10023, 10027, 10028,
-//                     10047, 10077)
+//                     10047, 10077, and 10005 for want of storage)
 //   too_large         above the stream's `max_msg_size` (10054)
 //   unsupported       more replicas than there are servers, or no place for them (10005, 10074)
 //   precondition      the subject belongs to another stream than the expected one (10060)
@@ -62,8 +62,8 @@ class JetStream {
   rt::Task<Result<bool>> delete_message(std::string stream, Sequence sequence,
                                         MonoTime deadline) const;
 
-  /// A direct get of a stream that is missing or does not allow it is `unavailable`. On 2.9 it gets
-  /// no answer instead while the account has no responder for it; give it a short deadline.
+  /// A direct get of a stream that is missing or does not allow it is `unavailable`. 2.9 does not
+  /// answer it at all, so give it a short deadline.
   rt::Task<Found> get(std::string stream, Query query, ReadFrom from, MonoTime deadline) const;
   /// Asks all at once, and answers in the same order.
   rt::Task<std::vector<Found>> get_all(std::string stream, std::vector<Query> queries,

@@ -13,7 +13,9 @@ inline constexpr std::size_t kStreamNameBytesMax = 255;
 inline constexpr std::size_t kHeaderBytesMax = 64 << 10;
 /// A line of the protocol that we accept. INFO lists the servers of a cluster.
 inline constexpr std::size_t kLineBytesMax = 64 << 10;
-/// A message that we accept: the largest `max_payload` of 64 MiB, in base64, and its envelope.
+/// A larger `max_payload` is not used: in base64 it must fit the server's 64 MiB for one client.
+inline constexpr std::size_t kPayloadBytesMax = 47 << 20;
+/// A message that we accept, whoever has published it.
 inline constexpr std::size_t kMessageBytesMax = 96 << 20;
 /// The URLs that may be given, and the servers that may be discovered beside them.
 inline constexpr std::size_t kServersMax = 64;

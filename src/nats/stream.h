@@ -63,7 +63,8 @@ struct StreamState {
 
 struct StreamInfo {
   StreamConfig config;
-  /// A stream that is made anew under the same name has another time.
+  /// A stream that is made anew under the same name has another time. Another time proves nothing,
+  /// though: a restored backup has one, and 2.9 changes it at a restart that follows an update.
   UnixNanos created = 0;
   StreamState state;
   /// The server that leads the stream is named in a cluster only.

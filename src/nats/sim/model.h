@@ -7,6 +7,8 @@
 // Tests: nats/contract_test.cc compares it with real servers; model_test.cc tries the faults.
 #pragma once
 
+#include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <string>
@@ -26,7 +28,7 @@ struct ModelOptions {
   /// A stream may have as many replicas as there are servers.
   std::int32_t servers = 1;
   /// Streams reserve their `max_bytes` of this, and messages fill it.
-  std::uint64_t store_bytes_max = std::uint64_t{1} << 40;
+  std::uint64_t store_bytes_max = UINT64_MAX;
   /// Lists come in pages of these sizes.
   std::size_t streams_per_page = 256;
   std::size_t subjects_per_page = 100'000;
@@ -41,7 +43,7 @@ struct Stream {
   std::uint64_t bytes = 0;
   std::map<Sequence, StoredMessage> messages;
   /// Each subject has the sequences of its messages, in order.
-  std::map<std::string, std::vector<Sequence>, std::less<>> subjects;
+  std::map<std::string, std::deque<Sequence>, std::less<>> subjects;
 
   StreamState state() const;
 };
@@ -58,7 +60,8 @@ struct Reaction {
 
 class Model {
  public:
-  /// The clock dates messages and ends faults. It outlives the model.
+  /// The clock dates messages and ends faults; jumps of its wall time are ignored. It outlives the
+  /// model.
   explicit Model(const rt::Clock& clock, ModelOptions options = {});
   ~Model();
   Model(const Model&) = delete;
@@ -84,6 +87,9 @@ class Model {
   void roll_back(std::string_view stream, Sequence last);
   /// Empties the streams in memory, as a restart of all servers does; a single server forgets them.
   void lose_memory();
+  /// Server::restart calls this. In 2.9, a stream that was updated since the restart before takes
+  /// the time of that restart as its `created`.
+  void reopen();
 
   /// For this long, publishes and direct gets find no responders, and the API says 10008.
   void lose_leader(std::string_view stream, Duration duration);
