@@ -4,6 +4,7 @@
 
 #include "admin/load.h"
 #include "admin/pages.h"
+#include "admin/stream_pages.h"
 #include "admin/transactions_page.h"
 #include "base/narrow.h"
 #include "base/units.h"
@@ -27,7 +28,12 @@ constexpr std::string_view kPaths[] = {"/",
                                        "/metrics",
                                        "/debug/state",
                                        "/debug/decisions",
-                                       "/debug/transactions"};
+                                       "/debug/transactions",
+                                       "/v1/stream",
+                                       kStreamPath,
+                                       kStreamStatusPath,
+                                       kStreamTopicsPath,
+                                       kStreamGroupsPath};
 
 bool is_known(std::string_view path) {
   for (std::string_view known : kPaths)
@@ -65,6 +71,15 @@ std::optional<OpenTransactions> open_transactions(api::Engine& engine,
   const api::TransactionApi* transactions = engine.transactions();
   if (!transactions) return OpenTransactions();
   return gather_open_transactions(*transactions, engine.catalog(), query);
+}
+
+/// Puts what a monitor asks first before the values of the engine.
+api::Status with_readiness(api::Status status, const std::optional<std::string>& not_ready) {
+  const api::StatusValue reason = not_ready ? api::StatusValue(*not_ready) : api::StatusValue();
+  status.insert(
+      status.begin(),
+      {{"ready", !not_ready}, {"not_ready_reason", reason}, {"version", std::string(version())}});
+  return status;
 }
 
 }  // namespace
@@ -143,12 +158,27 @@ rt::Task<http::Response> AdminHandler::show_transactions(api::Engine& engine,
                            .body = transactions_page(*open, loop_.wall_now())};
 }
 
+rt::Task<http::Response> AdminHandler::show_list(api::Engine& engine,
+                                                 const http::Request& request) {
+  const auto page = request.path == kStreamTopicsPath ? topics_page : groups_page;
+  co_await rt::resume_on(engine.loop());
+  http::Response response = co_await page(engine, request);
+  co_await rt::resume_on(loop_);
+  co_return response;
+}
+
 rt::Task<http::Response> AdminHandler::handle(const http::Request& request) {
+  const bool reads = request.method == "GET" || request.method == "HEAD";
+  // This answer tells nothing of the cluster, and the page that it leads to has the door.
+  if (reads && request.path == "/" && sources_.root_leads_to_stream)
+    co_return http::Response{.status = 302,
+                             .body = "see " + std::string(kStreamPath) + "\n",
+                             .headers = {{"Location", std::string(kStreamPath)}}};
   if (std::optional<http::Response> refusal = co_await sources_.door.refusal(request))
     co_return std::move(*refusal);
   if (!is_known(request.path))
     co_return http::Response{.status = 404, .body = "no such page; / lists them\n"};
-  if (request.method != "GET" && request.method != "HEAD")
+  if (!reads)
     co_return http::Response{.status = 405,
                              .body = "these pages can only be read\n",
                              .headers = {{"Allow", "GET, HEAD"}}};
@@ -159,6 +189,9 @@ rt::Task<http::Response> AdminHandler::handle(const http::Request& request) {
         .body = decisions_page(sources_.rings, limit_of(request, DecisionRing::kDecisionsMax))};
   if (request.path == "/debug/transactions" && engine_)
     co_return co_await show_transactions(*engine_, request);
+  if (request.path == kStreamPath || request.path == "/v1/stream") co_return stream_index();
+  if ((request.path == kStreamTopicsPath || request.path == kStreamGroupsPath) && engine_)
+    co_return co_await show_list(*engine_, request);
   Snapshot now = co_await snapshot();
   if (request.path == "/healthz") co_return http::Response{.body = "ok\n"};
   if (request.path == "/metrics") {
@@ -175,6 +208,8 @@ rt::Task<http::Response> AdminHandler::handle(const http::Request& request) {
     if (!now.not_ready_reason) co_return http::Response{.body = "ready\n"};
     co_return http::Response{.status = 503, .body = *now.not_ready_reason + "\n"};
   }
+  if (request.path == kStreamStatusPath)
+    now.status = with_readiness(std::move(*now.status), now.not_ready_reason);
   co_return http::Response{.content_type = "application/json",
                            .body = state_page(*now.status, now.catalog, sources_.pools)};
 }

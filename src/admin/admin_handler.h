@@ -1,5 +1,6 @@
 // AdminHandler: the admin pages. /healthz and /readyz for orchestrators, /metrics for Prometheus,
-// the pages below /debug for whoever must find out what a broker is doing.
+// the pages below /debug for whoever must find out what a broker is doing, and those below
+// /v1/stream for topics and groups.
 //
 // Everything is read only. Engine state is read on the engine's loop, so a broker whose engine
 // hangs does not answer its health check.
@@ -37,6 +38,8 @@ struct AdminSources {
   Door door = {};
   /// With this context the pages are served over TLS.
   const rt::tls::CurrentContext* tls = nullptr;
+  /// With this, `/` is a redirect to /v1/stream/ and no list of the pages.
+  bool root_leads_to_stream = false;
 };
 
 class AdminHandler final : public http::Handler {
@@ -56,6 +59,7 @@ class AdminHandler final : public http::Handler {
   struct Snapshot;
   rt::Task<Snapshot> snapshot();
   rt::Task<http::Response> show_transactions(api::Engine& engine, const http::Request& request);
+  rt::Task<http::Response> show_list(api::Engine& engine, const http::Request& request);
   void update_gauges(const Snapshot& snapshot);
 
   rt::Loop& loop_;

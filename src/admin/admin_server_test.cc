@@ -2,120 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/fake_engine_for_test.h"
 #include "rt/sim/node.h"
 #include "rt/sim/world.h"
 
 namespace weir::admin {
 namespace {
-
-class FakeCatalog final : public api::Catalog {
- public:
-  const std::string& cluster_id() const override { return id; }
-  const api::TopicInfo* topic(std::string_view) const override { return nullptr; }
-  const api::TopicInfo* topic(TopicId) const override { return nullptr; }
-  std::optional<api::PartitionInfo> partition(api::PartitionRef) const override { return {}; }
-  std::vector<api::ProducerInfo> producers(api::PartitionRef) const override { return {}; }
-  std::size_t topic_count() const override { return 3; }
-  void visit_topics(std::string_view,
-                    const std::function<bool(const api::TopicInfo&)>&) const override {}
-  const std::vector<api::BrokerInfo>& brokers() const override { return live; }
-  LeaderEpoch placement_epoch() const override { return LeaderEpoch(5); }
-  const api::ConfigMap& broker_configs(NodeId) const override { return configs; }
-  std::int32_t broker_config_version(NodeId) const override { return 0; }
-  const api::ConfigMap& resource_configs(api::ConfigResource, std::string_view) const override {
-    return configs;
-  }
-  std::int32_t resource_config_version(api::ConfigResource, std::string_view) const override {
-    return 0;
-  }
-  std::int32_t resources_version() const override { return 0; }
-  void visit_resources(
-      api::ConfigResource,
-      const std::function<void(const std::string&, const api::ConfigMap&)>&) const override {}
-
-  std::string id = "weir-\"x\"";
-  std::vector<api::BrokerInfo> live{
-      {.node_id = NodeId(1), .zone = "z1", .endpoints = {{"PLAINTEXT", "plaintext", "h", 9092}}}};
-  api::ConfigMap configs;
-};
-
-/// Knows only where it stands; all else must not be asked by admin pages.
-class FakeEngine final : public api::Engine {
- public:
-  explicit FakeEngine(rt::Loop& loop) : loop_(loop) {}
-  rt::Loop& loop() override { return loop_; }
-  const api::Catalog& catalog() const override { return catalog_; }
-  api::Status status() const override {
-    EXPECT_TRUE(loop_.is_current()) << "engine state is read on the engine's loop";
-    return now;
-  }
-  std::optional<std::string> not_ready_reason() const override { return not_ready; }
-  Position folded() const override { return Position(41); }
-  FeatureLevel feature_level() const override { return FeatureLevel(1); }
-  NodeId node_id() const override { return NodeId(1); }
-  rt::Task<Result<void>> barrier(MonoTime, std::vector<api::NamedTopic>) override {
-    co_return Result<void>();
-  }
-  rt::Task<std::vector<api::ProduceOutcome>> produce(std::vector<api::ProduceItem>,
-                                                     MonoTime) override {
-    co_return std::vector<api::ProduceOutcome>();
-  }
-  rt::Task<std::vector<api::FetchedPartition>> fetch(std::vector<api::FetchItem>, api::FetchOptions,
-                                                     const bool*) override {
-    co_return std::vector<api::FetchedPartition>();
-  }
-  void wake_parked() override {}
-  rt::Task<std::vector<api::TimestampAnswer>> find_timestamps(std::vector<api::TimestampQuery>,
-                                                              MonoTime) override {
-    co_return std::vector<api::TimestampAnswer>();
-  }
-  rt::Task<std::vector<api::CreateTopicOutcome>> create_topics(std::vector<api::NewTopic>,
-                                                               MonoTime) override {
-    co_return std::vector<api::CreateTopicOutcome>();
-  }
-  rt::Task<std::vector<api::Outcome>> delete_topics(std::vector<TopicId>, MonoTime) override {
-    co_return std::vector<api::Outcome>();
-  }
-  rt::Task<std::vector<api::Outcome>> create_partitions(std::vector<api::GrowTopic>,
-                                                        MonoTime) override {
-    co_return std::vector<api::Outcome>();
-  }
-  rt::Task<std::vector<api::Outcome>> alter_configs(std::vector<api::AlterConfig>,
-                                                    MonoTime) override {
-    co_return std::vector<api::Outcome>();
-  }
-  rt::Task<std::vector<api::DeleteRecordsOutcome>> delete_records(
-      std::vector<api::DeleteRecordsItem>, MonoTime) override {
-    co_return std::vector<api::DeleteRecordsOutcome>();
-  }
-  rt::Task<api::Outcome> raise_feature_level(FeatureLevel, MonoTime) override {
-    co_return api::Outcome();
-  }
-  rt::Task<api::Outcome> expire_broker(NodeId, MonoTime) override { co_return api::Outcome(); }
-  rt::Task<Result<ProducerId>> new_producer_id(MonoTime) override { co_return ProducerId(1); }
-  api::ConsumerGroupApi& consumer_groups() override {
-    ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
-  }
-  api::OffsetApi& offsets() override {
-    ensure_failed("nobody asks for offsets here", __FILE__, __LINE__);
-  }
-  api::GroupDirectoryApi& group_directory() override {
-    ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
-  }
-  api::SecurityApi& security() override {
-    ensure_failed("nobody asks for users here", __FILE__, __LINE__);
-  }
-  api::GroupApi& groups() override {
-    ensure_failed("nobody asks for groups here", __FILE__, __LINE__);
-  }
-
-  api::Status now;
-  std::optional<std::string> not_ready;
-
- private:
-  rt::Loop& loop_;
-  FakeCatalog catalog_;
-};
 
 rt::Task<void> request(rt::sim::SimNode& node, std::string text, std::string& answer) {
   auto stream =
@@ -145,6 +37,7 @@ class AdminServerTest : public testing::Test {
                                      log_);
     EXPECT_TRUE(server);
     server_ = std::move(*server);
+    for (const char* name : {"a", "b", "c"}) engine_.state.add(name, 1);
     std::vector<api::Status> table(2);
     table.front().push_back({"text", "a"});
     engine_.now = {{"folded", 41u},
@@ -224,6 +117,33 @@ TEST_F(AdminServerTest, an_engine_without_transactions_has_none_open) {
   server_->set_engine(&engine_);
   expect(ask("GET", "/debug/transactions"), {"200 OK", R"({"transactions":[],"more":false})"});
   expect(ask("GET", "/debug/transactions?topic=absent"), {"404 Not Found", "no such topic"});
+}
+
+TEST_F(AdminServerTest, the_stream_pages_wait_for_the_engine) {
+  expect(ask("GET", "/v1/stream/"), {"200 OK", R"("topics":"/v1/stream/topics")"});
+  for (const char* path : {"/v1/stream/status", "/v1/stream/topics", "/v1/stream/groups"})
+    expect(ask("GET", path), {"HTTP/1.1 503 ", "starting"});
+  server_->set_engine(&engine_);
+  expect(ask("GET", "/v1/stream/status"), {R"("ready":true,"not_ready_reason":null,"version")"});
+  expect(ask("GET", "/v1/stream/topics"), {"application/json", R"({"topics":[{"name":"a")"});
+  expect(ask("GET", "/v1/stream/groups"), {R"({"groups":[],"next":null})"});
+  engine_.not_ready = "no leader";
+  expect(ask("GET", "/v1/stream/status"), {R"("ready":false,"not_ready_reason":"no leader")"});
+}
+
+TEST_F(AdminServerTest, the_root_of_a_gateway_leads_to_pages_that_are_guarded) {
+  broker_.spawn(server_->stop());
+  world_.run_for(1s);
+  server_.reset();
+  server_ = AdminServer::start(broker_.loop(), broker_.network(), {"broker", 9093},
+                               {.metrics = metrics_, .root_leads_to_stream = true}, log_)
+                .value();
+  server_->set_engine(&engine_);
+  expect(ask("GET", "/"), {"HTTP/1.1 302 Found", "Location: /v1/stream/\r\n"});
+  for (const char* path :
+       {"/v1/stream/", "/v1/stream/status", "/v1/stream/topics", "/v1/stream/groups"})
+    expect(ask("GET", path), {"403 Forbidden", "--admin-auth"});
+  expect(ask("GET", "/healthz"), {"200 OK"});
 }
 
 TEST_F(AdminServerTest, other_paths_and_methods_are_refused) {

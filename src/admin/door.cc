@@ -4,6 +4,7 @@
 #include <cctype>
 #include <utility>
 
+#include "admin/stream_pages.h"
 #include "crypto/base64.h"
 
 namespace weir::admin {
@@ -70,7 +71,8 @@ rt::Task<std::optional<http::Response>> Door::refusal(const http::Request& reque
   if (is_open || access != PageAccess::users) co_return std::nullopt;
   std::optional<Visitor> visitor = visitor_of(request);
   Verdict verdict = Verdict::wrong_password;
-  const bool must_alter = path == "/debug/transactions";
+  const bool must_alter =
+      path == "/debug/transactions" || path == kStreamTopicsPath || path == kStreamGroupsPath;
   if (visitor) {
     visitor->must_alter = must_alter;
     verdict = co_await judge(std::move(*visitor));

@@ -26,8 +26,8 @@ struct Visitor {
   std::string user;
   Secret password;
   rt::Endpoint peer;
-  /// The page names topics and transactional ids, whatever their ACLs say. So it is only for those
-  /// who may change ACLs.
+  /// The page names topics, groups or transactional ids, whatever their ACLs say. So it is only for
+  /// those who may change ACLs.
   bool must_alter = false;
 };
 enum class Verdict : std::uint8_t { admitted, wrong_password, no_right, unavailable };

@@ -30,11 +30,13 @@ rt::Task<Verdict> judge(Visitor visitor) {
   co_return may ? Verdict::admitted : Verdict::no_right;
 }
 
-TEST(Door, the_page_that_names_topics_needs_more_than_the_others) {
+TEST(Door, the_pages_that_name_topics_need_more_than_the_others) {
   const Door door{.access = PageAccess::users, .judge = judge};
   const std::string viewer = "Basic dmlld2VyOmE6Yg==";
   EXPECT_EQ(status_of(door, "/debug/state", {{"authorization", viewer}}), 200);
-  EXPECT_EQ(status_of(door, "/debug/transactions", {{"authorization", viewer}}), 403);
+  EXPECT_EQ(status_of(door, "/v1/stream/status", {{"authorization", viewer}}), 200);
+  for (const char* path : {"/debug/transactions", "/v1/stream/topics", "/v1/stream/groups"})
+    EXPECT_EQ(status_of(door, path, {{"authorization", viewer}}), 403) << path;
 }
 
 TEST(Door, on_loopback_answers_only_to_its_own_names) {
