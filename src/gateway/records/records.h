@@ -2,6 +2,8 @@
 //
 // It knows nothing of the cluster state. A `StreamDirectory` tells it which partitions exist and
 // what their streams are called. All calls are made on the engine's loop.
+//
+// Tests: records_test.cc.
 #pragma once
 
 #include <cstddef>
