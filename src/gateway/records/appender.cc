@@ -147,7 +147,8 @@ rt::Task<Result<void>> Appender::collect_copies(Partition& partition) {
     const std::int64_t offsets_left = kOffsetMax - partition.fold.next_offset().value;
     std::size_t bytes = 0;
     std::erase_if(partition.copies, [&](const StreamMessage& copy) {
-      const bool fits = copy.body.size() <= most && copy.end.value - copy.base.value <= offsets_left;
+      const bool fits =
+          copy.body.size() <= most && copy.end.value - copy.base.value <= offsets_left;
       if (fits)
         bytes += copy.body.size();
       else
@@ -206,7 +207,8 @@ void Appender::note_trouble(const Partition& partition, const Error& error) {
   const MonoTime now = context_.loop.now();
   std::optional<Trouble>& trouble = is_full ? no_room_ : failing_;
   if (!trouble || now - trouble->last > kTroubleRemembered) trouble = Trouble{{}, now, now};
-  const bool was_said = !trouble->text.empty() && (is_full || trouble->last - trouble->first >= kTroubleAfter);
+  const bool was_said =
+      !trouble->text.empty() && (is_full || trouble->last - trouble->first >= kTroubleAfter);
   trouble->text = error.message;
   trouble->last = now;
   if (!was_said && (is_full || now - trouble->first >= kTroubleAfter))
@@ -216,7 +218,8 @@ void Appender::note_trouble(const Partition& partition, const Error& error) {
 
 std::string Appender::space_trouble() const {
   if (!no_room_ || context_.loop.now() - no_room_->last > kTroubleRemembered) return {};
-  return no_room_->text + "; delete topics or records, shorten retention, or give JetStream more room";
+  return no_room_->text +
+         "; delete topics or records, shorten retention, or give JetStream more room";
 }
 
 std::string Appender::write_trouble() const {

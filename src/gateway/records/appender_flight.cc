@@ -81,7 +81,8 @@ rt::Task<Appender::Ending> Appender::send(Partition& partition, Flight& flight) 
   const std::uint64_t loading = partition.loading;
   const Place& place = partition.fold.place;
   MonoTime abandon_at = context_.loop.now();
-  for (const Waiting& waiting : flight.batches) abandon_at = std::max(abandon_at, waiting.abandon_at);
+  for (const Waiting& waiting : flight.batches)
+    abandon_at = std::max(abandon_at, waiting.abandon_at);
   bool in_doubt = false;
   for (Backoff backoff;; repeats_.add()) {
     const auto answer = co_await publish(partition, flight, context_.soon(kAnswerWaitMax));
@@ -141,7 +142,8 @@ rt::Task<void> Appender::acknowledge(Partition& partition, Flight& flight, MonoT
   co_await rt::yield(context_.loop);
   nats::Outgoing announcement{std::string(kTailSubjects) + partition.stream};
   if (flight.message.sequence != 0)
-    announcement.headers = {{std::string(kSequenceHeader), std::to_string(flight.message.sequence)}};
+    announcement.headers = {
+        {std::string(kSequenceHeader), std::to_string(flight.message.sequence)}};
   // Readers elsewhere compare from time to time, so an announcement may get lost.
   (void)context_.jetstream.client().publish(std::move(announcement));
 }
@@ -149,8 +151,9 @@ rt::Task<void> Appender::acknowledge(Partition& partition, Flight& flight, MonoT
 rt::Task<Result<void>> Appender::after_lost_race(Partition& partition, nats::Sequence condition) {
   races_lost_.add();
   if (++partition.races_lost % kRacesLostMax == 0)
-    (void)context_.jetstream.client().publish({.subject = std::string(kTurnSubjects) + partition.stream,
-                                               .body = SharedBytes::copy_of(as_bytes(name_))});
+    (void)context_.jetstream.client().publish(
+        {.subject = std::string(kTurnSubjects) + partition.stream,
+         .body = SharedBytes::copy_of(as_bytes(name_))});
   const std::uint64_t loading = partition.loading;
   const Depth depth = partition.announced > condition ? Depth::tail : Depth::info;
   WEIR_CO_TRY(co_await tracker_.look(partition, depth, context_.soon()));

@@ -91,7 +91,8 @@ rt::Task<std::vector<api::FetchedPartition>> Fetcher::fetch(std::vector<api::Fet
     partition->watched_until = context_.loop.now() + kWatchedAfter;
     answer.info = partition->info();
     if (partition->gone || partition->missing) {
-      answer.refusal = partition->gone ? api::Refusal::unknown_topic : api::Refusal::unknown_partition;
+      answer.refusal =
+          partition->gone ? api::Refusal::unknown_topic : api::Refusal::unknown_partition;
       answer.failure.reset();
     } else if (answer.ok() && partition->loading != item.loading) {
       answer.failure = Error{ErrorCode::unavailable, "the partition is being loaded anew"};

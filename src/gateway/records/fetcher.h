@@ -13,7 +13,11 @@ class Fetcher {
  public:
   Fetcher(Context& context, Partitions& partitions, Tracker& tracker, OffsetReader& reader,
           MessageCache& cache)
-      : context_(context), partitions_(partitions), tracker_(tracker), reader_(reader), cache_(cache) {}
+      : context_(context),
+        partitions_(partitions),
+        tracker_(tracker),
+        reader_(reader),
+        cache_(cache) {}
 
   rt::Task<std::vector<api::FetchedPartition>> fetch(std::vector<api::FetchItem> items,
                                                      api::FetchOptions options,

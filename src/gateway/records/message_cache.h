@@ -1,6 +1,7 @@
 // MessageCache: the served messages that were appended or read last, within a pool of memory.
 //
-// A body counts against the pool until it is freed, so also while a slow consumer's answer holds it.
+// A body counts against the pool until it is freed, so also while a slow consumer's answer holds
+// it.
 //
 // Tests: records_test.cc.
 #pragma once

@@ -16,7 +16,8 @@ std::unexpected<Error> loaded_anew() {
 bool may_have_lost(const PartitionFold& fold, Place reader, Offset wanted, const Read& read) {
   for (const StreamMessage& message : read.messages) {
     const bool follows = message.sequence == ++reader.sequence;
-    if (!follows && (!fold.zones.empty() || message.foreign() || message.base > wanted)) return true;
+    if (!follows && (!fold.zones.empty() || message.foreign() || message.base > wanted))
+      return true;
     reader.sequence = message.sequence;
     wanted = std::max(wanted, message.end);
   }
@@ -117,7 +118,8 @@ rt::Task<Result<Place>> OffsetReader::search(Partition& partition, Offset offset
 
 rt::Task<Result<StreamMessage>> OffsetReader::probe(Partition& partition, ReadAsk range,
                                                     MonoTime deadline) {
-  for (range.messages_max = 1;; range.messages_max = std::min(16 * range.messages_max, kReadMessagesMax)) {
+  for (range.messages_max = 1;;
+       range.messages_max = std::min(16 * range.messages_max, kReadMessagesMax)) {
     auto read = co_await reader_.read(partition, range, deadline);
     if (!read) co_return std::unexpected(read.error());
     if (read->messages.empty()) co_return StreamMessage();

@@ -12,8 +12,8 @@ namespace weir::gateway {
 
 class OffsetReader {
  public:
-  OffsetReader(Context& context, Tracker& tracker, StreamReader& reader, MessageCache& cache)
-      : context_(context), tracker_(tracker), reader_(reader), cache_(cache) {}
+  OffsetReader(Tracker& tracker, StreamReader& reader, MessageCache& cache)
+      : tracker_(tracker), reader_(reader), cache_(cache) {}
 
   /// Returns messages from the one that holds `offset`, or follows it, on. They have about `bytes`
   /// at most, and are in the cache too as far as it has room. There are none if none is left.
@@ -29,7 +29,6 @@ class OffsetReader {
   /// Returns the first message in the range that is not foreign, or a foreign one if there is none.
   rt::Task<Result<StreamMessage>> probe(Partition& partition, ReadAsk range, MonoTime deadline);
 
-  Context& context_;
   Tracker& tracker_;
   StreamReader& reader_;
   MessageCache& cache_;

@@ -22,7 +22,7 @@ struct Records::Inner {
         tracker({context, stream_reader, notes, cache,
                  [this](Partition& partition) { appender.wake(partition); }}),
         appender(context, partitions, tracker, stream_reader),
-        offset_reader(context, tracker, stream_reader, cache),
+        offset_reader(tracker, stream_reader, cache),
         fetcher(context, partitions, tracker, offset_reader, cache),
         watcher(context, partitions, tracker, appender, cache) {}
 
@@ -62,7 +62,8 @@ rt::Task<std::shared_ptr<Partition>> Records::Inner::open_fresh(api::PartitionRe
     const MonoTime until = std::min(deadline, context.loop.now() + kCopyWaitMax);
     while (partition->appending && partition->owes() && partition->fold.owed.front().first <= seen)
       if (!co_await partition->changed.wait_until(until)) break;
-    if (!partition->ready) done = fail(ErrorCode::unavailable, "the partition is being loaded anew");
+    if (!partition->ready)
+      done = fail(ErrorCode::unavailable, "the partition is being loaded anew");
   }
   if (partition && (partition->gone || partition->missing))
     outcome.refusal = api::Refusal::unknown_partition;
@@ -73,7 +74,8 @@ rt::Task<std::shared_ptr<Partition>> Records::Inner::open_fresh(api::PartitionRe
   co_return outcome.ok() ? partition : nullptr;
 }
 
-rt::Task<void> Records::Inner::catch_up(api::PartitionRef at, Result<void>& all, MonoTime deadline) {
+rt::Task<void> Records::Inner::catch_up(api::PartitionRef at, Result<void>& all,
+                                        MonoTime deadline) {
   if (!all || partitions.refusal_of(at) != api::Refusal::none) co_return;
   api::Outcome outcome;
   co_await open_fresh(at, outcome, deadline);

@@ -90,7 +90,8 @@ rt::Task<Result<Read>> StreamReader::read_each(Partition& partition, ReadAsk ask
   std::vector<nats::Query> queries;
   queries.reserve(count);
   for (std::size_t i = 1; i <= count; ++i) queries.push_back(nats::Query::next(ask.after + i));
-  auto answers = co_await context_.bulk.get_all(partition.stream, std::move(queries), from, deadline);
+  auto answers =
+      co_await context_.bulk.get_all(partition.stream, std::move(queries), from, deadline);
   Read read;
   nats::Sequence reached = ask.after;
   std::size_t repeats = 0;

@@ -26,11 +26,11 @@ struct Search {
     if (batch.last_offset() < query.offset_min ||
         (for_max ? promised <= best.timestamp_ms : promised < query.target.value))
       return;
-    const auto found = (for_max ? record::find_max_timestamp(batch.bytes(), query)
-                                : record::find_timestamp(batch.bytes(), query))
-                           .value_or(record::TimestampMatch{
-                               std::max(batch.base_offset(), query.offset_min),
-                               WallMillis(promised), batch.leader_epoch()});
+    const auto found =
+        (for_max ? record::find_max_timestamp(batch.bytes(), query)
+                 : record::find_timestamp(batch.bytes(), query))
+            .value_or(record::TimestampMatch{std::max(batch.base_offset(), query.offset_min),
+                                             WallMillis(promised), batch.leader_epoch()});
     if (!found || found->timestamp.value <= best.timestamp_ms) return;
     best.offset = found->offset;
     best.timestamp_ms = found->timestamp.value;

@@ -111,7 +111,8 @@ rt::Task<bool> Tracker::read_tail(Partition& partition, MonoTime deadline) {
     co_return false;
   const nats::Sequence began = place.sequence;
   // Messages of old gateways are announced without their sequences.
-  const bool is_exact = announced > began && place.hold == Place::kAfterWeir && !partition.appending;
+  const bool is_exact =
+      announced > began && place.hold == Place::kAfterWeir && !partition.appending;
   std::size_t count = (announced > began ? announced - began : 0) + (is_exact ? 0 : kTailMessages);
   for (int i = 0; i < kTailReadsMax; ++i, count *= 4) {
     const ReadAsk ask{.after = place.sequence, .messages_max = count};
@@ -162,8 +163,9 @@ void Tracker::apply(Partition& partition, StreamMessage message) {
       break;
     case Verdict::given_up:
       misplaced_.add();
-      context_.logger.error("too many messages have offsets that were taken; this one is not served",
-                            {{"stream", partition.stream}, {"sequence", message.sequence}});
+      context_.logger.error(
+          "too many messages have offsets that were taken; this one is not served",
+          {{"stream", partition.stream}, {"sequence", message.sequence}});
       break;
   }
   plan_note(partition);
@@ -196,6 +198,7 @@ rt::Task<Result<void>> Tracker::write_note(Partition& partition, Offset start, M
     if (stored && loading == partition.loading) {
       partition.note_sequence = *stored;
       partition.noted = note.fold.place.sequence;
+      partition.rejected_note = 0;
       partition.based = true;
       fold.start = std::max(fold.start, start);
       break;

@@ -62,7 +62,8 @@ rt::Task<Result<void>> Tracker::ask_stream(Partition& partition, Depth depth, Mo
   partition.missing = false;
   const nats::Sequence last = info->state.last;
   const bool is_behind = is_far_behind(*info, partition.fold.place.sequence);
-  if (depth != Depth::note && (is_behind || last < known || info->created != partition.facts.created))
+  if (depth != Depth::note &&
+      (is_behind || last < known || info->created != partition.facts.created))
     co_return co_await ask_stream(partition, Depth::note, deadline);
   WEIR_CO_TRY(co_await check_identity(partition, *info, *stored, deadline));
   WEIR_CO_TRY(check_history(partition, *info, partition.loading != 0 ? known : 0, *stored));
@@ -160,7 +161,7 @@ void Tracker::take_note(Partition& partition, StoredNote stored, bool is_behind)
   PartitionFold& fold = partition.fold;
   PartitionFold& noted = stored.note->fold;
   if (stored.note->cluster_id != context_.directory.cluster_id()) noted.producers = {};
-  // Of two gateways that met the stream without a note, the one that wrote it first is right.
+  // If two gateways have met the stream without a note, the first one to write it is right.
   if (partition.loading != 0 && noted.since != fold.since) unload(partition);
   partition.based = true;
   partition.noted = noted.place.sequence;

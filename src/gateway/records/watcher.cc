@@ -37,7 +37,8 @@ void Watcher::stop() {
 
 Result<void> Watcher::listen(std::string_view prefix, Handler handler) {
   const auto subscription = context_.jetstream.client().subscribe(
-      std::string(prefix) + "*", [this, handler, skip = prefix.size()](const nats::Message& message) {
+      std::string(prefix) + "*",
+      [this, handler, skip = prefix.size()](const nats::Message& message) {
         if (message.subject.size() <= skip) return;
         if (Partition* partition = partitions_.find(std::string_view(message.subject).substr(skip)))
           (this->*handler)(*partition, message);
