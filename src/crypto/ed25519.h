@@ -1,6 +1,6 @@
 // Ed25519 (RFC 8032): signatures with a key that is given by its seed.
 //
-// Tests: nats/credentials_test.cc.
+// Tests: nats/sign_in_test.cc.
 #pragma once
 
 #include <array>

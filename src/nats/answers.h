@@ -1,6 +1,6 @@
 // The JSON of JetStream's API, to and from plain values. The errors are those of jetstream.h.
 //
-// Tests: answers_test.cc, contract_test.cc.
+// Tests: protocol_test.cc, contract_test.cc.
 #pragma once
 
 #include <string>

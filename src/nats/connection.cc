@@ -230,9 +230,6 @@ void Client::State::on_greeting(const Greeting& greeting) {
       target.url.endpoint = other;
       target.url.tls = link_->encrypted;
       target.discovered = true;
-      const bool is_address = other.host.contains(':') ||
-                              other.host.find_first_not_of("0123456789.") == other.host.npos;
-      if (!is_address) target.certified_host = other.host;
       targets_.push_back(std::move(target));
     }
   }

@@ -62,8 +62,10 @@ class Contract : public testing::TestWithParam<std::string> {
  protected:
   void SetUp() override {
     if (GetParam() != "server") {
-      const Version version = GetParam() == "old_model" ? sim::kOldServer : sim::kNewServer;
-      simulated_.emplace(sim::ModelOptions{.version = version, .store_bytes_max = 1u << 30});
+      const Version version = GetParam().starts_with("old") ? sim::kOldServer : sim::kNewServer;
+      replicas_ = GetParam().ends_with("_of_3") ? 3 : 1;
+      simulated_.emplace(
+          sim::ModelOptions{.version = version, .servers = replicas_, .store_bytes_max = 1u << 30});
       return;
     }
     real_.emplace();

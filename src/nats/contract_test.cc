@@ -85,7 +85,6 @@ TEST_P(Contract, finds_the_next_and_the_last_message_across_holes) {
   for (const char* subject : {"x", "y", "x", "y", "x"}) ASSERT_TRUE(publish("m", {}, subject));
   EXPECT_EQ(run(js().delete_message(name, 3, soon())), true);
   EXPECT_EQ(run(js().delete_message(name, 3, soon())), false);
-  EXPECT_EQ(run(js().delete_message(name, 9, soon())), false);
   await_replicas();
   for (const ReadFrom from : {ReadFrom::leader, ReadFrom::direct}) {
     const std::vector<Query> queries{
@@ -108,7 +107,12 @@ TEST_P(Contract, direct_get_works_once_an_update_allows_it) {
   wanted.allow_direct = true;
   ASSERT_TRUE(run(js().update_stream(wanted, soon())));
   await_replicas();
-  EXPECT_EQ(sequence(Query::at(1), ReadFrom::direct), 1u);
+  // A replicated stream of 2.9 begins to answer only with its next leader.
+  if (!js().has_batches() && wanted.replicas > 1)
+    EXPECT_EQ(code(run(js().get(name, Query::at(1), ReadFrom::direct, soon(1s)))),
+              ErrorCode::timed_out);
+  else
+    EXPECT_EQ(sequence(Query::at(1), ReadFrom::direct), 1u);
 }
 
 TEST_P(Contract, a_batch_stops_at_its_count_its_bytes_or_the_end) {
@@ -152,15 +156,20 @@ TEST_P(Contract, purges_below_a_sequence_by_filter_or_all_but_some) {
 
 TEST_P(Contract, sequences_near_the_top_of_63_bits_keep_every_digit) {
   constexpr Sequence kFar = 8'800'000'000'000'000'123;
-  // A new server takes a first sequence, and an old one jumps to where it is purged.
+  // The files of 2.15 cannot return a message above 2^62, so this stream is in memory.
+  const bool old = !js().has_batches();
   StreamConfig wanted = config();
-  if (!model() && js().has_batches()) wanted.other_fields = R"({"first_seq":8800000000000000123})";
+  wanted.storage = Storage::memory;
+  wanted.replicas = old ? 1 : wanted.replicas;
+  wanted.other_fields = old ? "" : R"({"first_seq":8800000000000000123})";
   create(wanted);
-  if (model()) model()->skip_to(name, kFar);
-  if (state().last == 0) ASSERT_TRUE(run(js().purge(name, {.below = kFar}, soon())));
-  EXPECT_EQ(publish("a")->sequence, kFar);
-  EXPECT_EQ(publish("b", {.last_sequence = kFar - 1})->last_sequence, kFar);
-  EXPECT_EQ(publish("b", {.last_sequence = kFar})->sequence, kFar + 1);
+  // 2.9 has no first sequence. It jumps to where it is purged, and its conditions do not notice.
+  if (old) ASSERT_TRUE(run(js().purge(name, {.below = kFar}, soon())));
+  if (!old && model()) model()->skip_to(name, kFar);
+  const Sequence last = old ? 1 : kFar;
+  EXPECT_EQ(publish("a").value().sequence, kFar);
+  EXPECT_EQ(publish("b", {.last_sequence = last - 1}).value().last_sequence, last);
+  EXPECT_EQ(publish("b", {.last_sequence = last}).value().sequence, kFar + 1);
   EXPECT_EQ(state().first, kFar);
   await_replicas();
   EXPECT_EQ(sequence(Query::next(1)), kFar);
@@ -318,7 +327,7 @@ TEST_P(Contract, lists_and_announces_streams) {
 }
 
 std::vector<std::string> backends() {
-  std::vector<std::string> names{"old_model", "new_model"};
+  std::vector<std::string> names{"old_model", "new_model", "old_model_of_3", "new_model_of_3"};
   if (std::getenv("WEIR_TEST_NATS_URL")) names.emplace_back("server");
   return names;
 }

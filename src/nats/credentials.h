@@ -3,7 +3,7 @@
 // An NKey is an Ed25519 key in base32, between a byte for its kind and a CRC-16.
 // Source: https://docs.nats.io/running-a-nats-service/configuration/securing_nats/auth_intro
 //
-// Tests: credentials_test.cc.
+// Tests: sign_in_test.cc.
 #pragma once
 
 #include <optional>

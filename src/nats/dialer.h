@@ -20,7 +20,8 @@ inline constexpr std::uint64_t kInboxSubscription = 1;
 
 struct Target {
   ServerUrl url;
-  /// The certificate must have this name. Clusters announce addresses, which certificates lack.
+  /// The certificate must have this name, which is always one that the user gave: the servers of a
+  /// cluster are announced before TLS begins, where anybody on the way could add one.
   std::string certified_host;
   bool discovered = false;
 };

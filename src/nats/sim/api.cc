@@ -217,7 +217,8 @@ Reaction Model::State::configure(std::string_view verb, std::string_view name,
 Reaction Model::State::direct_get(std::string_view name, const JsonFields& request) {
   const Entry* entry = find(name);
   // In 2.9 the subscription of the whole API hears the request, and drops it.
-  if (!entry || !entry->stream.config.allow_direct) return {.heard = !is_new()};
+  if (!entry || !entry->stream.config.allow_direct || entry->direct_awaits_leader)
+    return {.heard = !is_new()};
   if (!has_leader(*entry)) return {};
   const Stream& stream = readable(*entry);
   const UnixNanos horizon = now() - replica_lag_.count();
@@ -251,7 +252,12 @@ Reaction Model::State::about_stream(std::string_view verb, Entry& entry,
   if (verb == "STREAM.INFO.") return info(readable(entry), request);
   if (verb == "STREAM.MSG.GET.") return get(readable(entry), request);
   if (verb == "CONSUMER.CREATE.") return create_consumer(entry.stream, request);
-  if (verb == "STREAM.PURGE.") return purge(settled(name).stream, request);
+  if (verb == "STREAM.PURGE.") {
+    const Sequence last = settled(name).stream.last;
+    Reaction reaction = purge(entry.stream, request);
+    if (!is_new()) entry.skipped += entry.stream.last - last;
+    return reaction;
+  }
   if (verb == "STREAM.MSG.DELETE.") return delete_one(settled(name).stream, number(request, "seq"));
   remove(name);
   return advising(reply("\"success\":true"), "DELETED", name);

@@ -141,6 +141,8 @@ void Model::State::put(StreamConfig config) {
   Stream& stream = place->second.stream;
   if (is_new_stream) stream.created = last_created_ = std::max(now(), last_created_ + 1);
   place->second.updated = !is_new_stream;
+  if (!is_new() && !is_new_stream && config.replicas > 1 && !stream.config.allow_direct)
+    place->second.direct_awaits_leader = true;
   for (const std::string& subject : stream.config.subjects) {
     literals_.erase(subject);
     wildcards_.erase(subject);
@@ -175,7 +177,8 @@ std::optional<Refusal> Model::State::judge_publish(const Entry& entry, const Mes
     if (to_number(*expected) != last) return wrong_sequence(last);
   }
   if (const auto expected = header("Nats-Expected-Last-Sequence"))
-    if (to_number(*expected) != last_given(entry)) return wrong_sequence(last_given(entry));
+    if (const Sequence last = last_given(entry) - entry.skipped; to_number(*expected) != last)
+      return wrong_sequence(last);
   if (header("Nats-Rollup") && !config.allow_rollup)
     return Refusal{500, 10111, "rollup not permitted"};
 
@@ -292,14 +295,18 @@ void Model::reopen() {
     if (!state_->is_new() && entry.updated && entry.reopened != 0)
       entry.stream.created = entry.reopened;
     entry.reopened = state_->now();
-    entry.updated = false;
+    entry.updated = entry.direct_awaits_leader = false;
+    entry.skipped = 0;
   }
 }
 
 void Model::lose_leader(std::string_view stream, Duration duration) {
   const UnixNanos until = state_->now() + duration.count();
   if (stream.empty()) state_->leaderless_until_ = until;
-  if (Entry* entry = state_->find(stream)) entry->leaderless_until = until;
+  if (Entry* entry = state_->find(stream)) {
+    entry->leaderless_until = until;
+    entry->direct_awaits_leader = false;
+  }
 }
 
 void Model::cut_off_leader(std::string_view stream, Duration duration) {

@@ -30,6 +30,10 @@ struct Entry {
   UnixNanos stale_until = 0;
   UnixNanos reopened = 0;
   bool updated = false;
+  /// In 2.9, conditions miss what a purge has skipped, until a restart.
+  Sequence skipped = 0;
+  /// In 2.9, a replicated stream begins to answer direct gets only with its next leader.
+  bool direct_awaits_leader = false;
 };
 
 std::uint64_t stored_bytes(Storage storage, const StoredMessage& message);
