@@ -13,7 +13,10 @@
 // a topic has that name; an unknown id is UNKNOWN_TOPIC_ID. A group named twice is answered once,
 // with all that was asked of it. If the store is away or the answer finds no memory, the group and
 // each named partition get COORDINATOR_LOAD_IN_PROGRESS.
+#include <algorithm>
+
 #include "api/offsets.h"
+#include "broker/deadlines.h"
 #include "broker/handlers/group_requests.h"
 #include "broker/handlers/handlers.h"
 #include "broker/handlers/repeated.h"
@@ -169,10 +172,12 @@ rt::Task<void> answer_group(const Access& access, const TopicView& topics, bool 
                             AnswerRoom& room, Asked& asked) {
   const Broker& broker = access.broker();
   const RequestContext& context = access.context();
-  const api::OffsetApi& offsets = broker.engine().offsets();
+  api::OffsetApi& offsets = broker.engine().offsets();
   if (asked.topics) asked.resolved = find_partitions(topics, *asked.topics);
   const api::OffsetsQuery query = query_of(asked);
-  if (!co_await room.take(offsets.offsets_bytes(query))) {
+  const Result<void> fresh =
+      co_await offsets.refresh_offsets(query, deadline_of(context.api_key, context.arrived));
+  if (!fresh || !co_await room.take(offsets.offsets_bytes(query))) {
     asked.error = KafkaError::coordinator_load_in_progress;
     co_return;
   }
@@ -196,6 +201,12 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
     if (asked.error == KafkaError::none && asked.topics)
       names.insert(names.end(), asked.topics->begin(), asked.topics->end());
   }
+  // No records are read, so the barrier is about partitions only where it may have to find them.
+  const TopicView known(access, Operation::describe);
+  std::erase_if(names, [&](const api::NamedTopic& topic) {
+    const std::int32_t last = topic.partitions.empty() ? 0 : std::ranges::max(topic.partitions);
+    return known.find(key_of(topic), last).finding != Finding::needs_barrier;
+  });
   // An older offset than what was committed elsewhere would be read twice. The same barrier serves
   // for the topics: Java throws if a single partition says "try again".
   const TopicView topics = co_await resolve_fresh(access, std::move(names), Operation::describe);

@@ -73,6 +73,8 @@ void refuse_if_failed(const api::CreateTopicOutcome& outcome, CheckedTopic& topi
   if (outcome.failure)
     return topic.refuse(to_kafka(ApiClass::admin, outcome.failure->code),
                         outcome.failure->message + ".");
+  if (!outcome.reason.empty())
+    return topic.refuse(to_kafka(ApiClass::admin, outcome.refusal), outcome.reason);
   const bool exists = outcome.refusal == api::Refusal::topic_exists;
   topic.refuse(
       to_kafka(ApiClass::admin, outcome.refusal),
@@ -119,7 +121,10 @@ rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request
   };
   if (std::ranges::any_of(topics, misses_fold)) {
     co_await effect.wait_for_turn();
-    const TopicView existing = co_await resolve_fresh(access, {}, kRightToCreate);
+    Names names;
+    for (const CheckedTopic& topic : topics)
+      if (misses_fold(topic)) names.push_back({.name = topic.topic.name});
+    const TopicView existing = co_await resolve_fresh(access, std::move(names), kRightToCreate);
     for (CheckedTopic& topic : topics)
       if (misses_fold(topic)) check_against_state(existing, topic);
   }

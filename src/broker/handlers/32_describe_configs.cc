@@ -10,6 +10,7 @@
 // broker. A resource named twice is described once. Without memory for it, the answer is
 // POLICY_VIOLATION. A broker's `weir.peer.address` is told only to those who name it.
 #include <algorithm>
+#include <utility>
 
 #include "api/peer_endpoint.h"
 #include "broker/config/group_settings.h"
@@ -198,8 +199,12 @@ std::size_t answer_bytes(const Response::DescribeConfigsResult& found) {
 rt::Task<Response> handle(Broker& broker, const RequestContext& context, Request request,
                           AnswerRoom& room) {
   merge_resources(request.resources);
-  const ConfigView view =
-      co_await resolve_configs(Access(broker, context), Operation::describe_configs);
+  Names topics;
+  for (const Asked& asked : request.resources)
+    if (asked.resource_type == std::to_underlying(api::ConfigResource::topic))
+      topics.push_back({.name = asked.resource_name});
+  const ConfigView view = co_await resolve_configs(Access(broker, context),
+                                                   Operation::describe_configs, std::move(topics));
   Response response;
   for (const Asked& asked : request.resources) {
     if (const Error* failure = view.topics.barrier_failure()) {

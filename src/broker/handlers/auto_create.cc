@@ -43,6 +43,10 @@ rt::Task<CreationErrors> auto_create(const Access& access, const TopicView& exis
       errors[name] = KafkaError::invalid_topic_exception;
       continue;
     }
+    if (!broker.engine().topic_problem({.name = name, .partitions = partitions}).empty()) {
+      errors[name] = KafkaError::invalid_topic_exception;
+      continue;
+    }
     topics.push_back({.name = std::move(name),
                       .partitions = partitions,
                       .replication_factor = narrow<std::int16_t>(

@@ -201,10 +201,15 @@ rt::Task<std::vector<api::AlterConfig>> compute(const ConfigView& view,
     Edits edits = edits_of(target, *item);
     refuse_contradiction(target, edits, *item);
     if (!item->good() || edits.empty()) continue;
-    out.push_back({.resource = target.found.kind,
-                   .name = item->name,
-                   .guard_version = target.found.stored.version,
-                   .changes = std::move(edits)});
+    api::AlterConfig change{.resource = target.found.kind,
+                            .name = item->name,
+                            .guard_version = target.found.stored.version,
+                            .changes = std::move(edits)};
+    if (std::string problem = target.broker->engine().config_problem(change); !problem.empty()) {
+      item->refuse(KafkaError::invalid_config, std::move(problem));
+      continue;
+    }
+    out.push_back(std::move(change));
     pending.push_back(item);
   }
   co_return out;
@@ -220,9 +225,13 @@ void note_change(const Access& access, const Alteration& alteration) {
 
 }  // namespace
 
-rt::Task<ConfigView> resolve_configs(Access access, Operation operation) {
-  TopicView topics = co_await resolve_fresh(access, {}, operation);
-  co_return ConfigView{access, operation, std::move(topics)};
+rt::Task<ConfigView> resolve_configs(Access access, Operation operation, Names topics) {
+  // A denial is logged when the resource is looked up, and not here as well.
+  std::erase_if(topics, [&](const api::NamedTopic& topic) {
+    return !access.allows_topic(operation, topic.name);
+  });
+  TopicView view = co_await resolve_fresh(access, std::move(topics), operation);
+  co_return ConfigView{access, operation, std::move(view)};
 }
 
 FoundResource ConfigView::find(std::int8_t type, const std::string& name) const {
@@ -257,7 +266,12 @@ rt::Task<void> alter_all(Access access, std::vector<Alteration>& alterations, bo
   for (Alteration& item : alterations)
     if (item.good()) pending.push_back(&item);
   for (int tries = 0; tries < kGuardTriesMax && !pending.empty(); ++tries) {
-    const ConfigView view = co_await resolve_configs(access, Operation::alter_configs);
+    Names topics;
+    for (const Alteration* item : pending)
+      if (item->type == std::to_underlying(api::ConfigResource::topic))
+        topics.push_back({.name = item->name});
+    const ConfigView view =
+        co_await resolve_configs(access, Operation::alter_configs, std::move(topics));
     std::vector<api::AlterConfig> changes = co_await compute(view, pending);
     if (validate_only || changes.empty()) co_return;
     const auto outcomes =

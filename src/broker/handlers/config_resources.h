@@ -49,7 +49,8 @@ struct ConfigView {
   FoundResource find(std::int8_t type, const std::string& name) const;
 };
 
-rt::Task<ConfigView> resolve_configs(Access access, Operation operation);
+/// The barrier is about `topics`, since an engine may keep some of their configs outside its log.
+rt::Task<ConfigView> resolve_configs(Access access, Operation operation, Names topics = {});
 
 enum class ConfigOperation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 

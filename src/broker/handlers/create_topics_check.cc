@@ -87,6 +87,15 @@ rt::Task<void> check_configs(const Broker& broker, const Asked& asked, CheckedTo
   out.topic.configs.assign(configs.begin(), configs.end());
 }
 
+void check_with_engine(const api::Engine& engine, CheckedTopic& out) {
+  if (std::string problem = engine.topic_problem(out.topic); !problem.empty())
+    return out.refuse(KafkaError::invalid_topic_exception, std::move(problem));
+  const api::ConfigMap& configs = out.topic.configs;
+  std::string problem =
+      engine.config_problem({.name = out.topic.name, .changes = {configs.begin(), configs.end()}});
+  if (!problem.empty()) out.refuse(KafkaError::invalid_config, std::move(problem));
+}
+
 }  // namespace
 
 rt::Task<std::vector<CheckedTopic>> check_topics(const Access& access,
@@ -108,6 +117,7 @@ rt::Task<std::vector<CheckedTopic>> check_topics(const Access& access,
     topic.name_good = topic.good();
     if (topic.good()) check_counts(broker.config_sources(), asked, topic);
     if (topic.good()) co_await check_configs(broker, asked, topic);
+    if (topic.good()) check_with_engine(broker.engine(), topic);
     if (!topic.good()) continue;
     const auto [first, fresh] = forms.emplace(collision_form(asked.name), asked.name);
     if (!fresh)
