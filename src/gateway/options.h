@@ -13,13 +13,6 @@ namespace weir::gateway {
 inline constexpr Duration kRetentionDefault = 168h;
 inline constexpr std::int64_t kRetentionBytesDefault = 256 << 20;
 
-/// Reads a retention option as old gateways do: zero is the default, and a negative value no limit.
-template <class T>
-std::optional<T> retention_option(T given, T by_default) {
-  if (given < T{}) return std::nullopt;
-  return given == T{} ? by_default : given;
-}
-
 struct Options {
   /// What concerns records in a bucket has no effect.
   engine::Options cluster;
