@@ -103,6 +103,9 @@ rt::Task<Result<Link>> Dialer::dial(Target target) {
   if (done) co_return std::move(link);
   if (done.error().is(ErrorCode::corrupt))
     done = needs_a_person("this is not the client port of a NATS server: " + done.error().message);
+  if (link.encrypted && done.error().message.contains("alert") &&
+      done.error().message.contains("certificate"))
+    done.error().message += "; the server wants a client certificate that it trusts";
   if (done.error().is(ErrorCode::closed) && context_.loop.now() >= deadline)
     done = fail(ErrorCode::timed_out,
                 greeted ? "the server did not answer the sign-in in time"
@@ -159,7 +162,8 @@ rt::Task<Result<void>> Dialer::secure(Link& link, MonoTime deadline) {
   link.stream = std::move(stream);
   link.encrypted = true;
   const Result<void> done = co_await secured.handshake(deadline);
-  if (!done) co_return with_context(done.error(), "TLS handshake");
+  if (!done && options_.tls_first && secured.first_plaintext_byte())
+    co_return needs_a_person("the server greets before TLS, so the handshake must not come first");
   co_return done;
 }
 
