@@ -17,6 +17,7 @@ class SteeredLog final : public commitlog::ForwardingLog {
   rt::Task<Result<commitlog::CreateOutcome>> create(Position at, BytesChain entry) override {
     co_await rt::sleep_for(loop_, create_takes);
     if (creates_unclear) co_return commitlog::CreateOutcome::unknown;
+    if (seems_to_end) co_return fail(ErrorCode::precondition, "it lies beyond the tail");
     if (entry.size() > bytes_max) {
       if (refused_creates_land) std::ignore = co_await inner_.create(at, std::move(entry));
       co_return fail(above_bytes_max, "it does not fit");
@@ -29,7 +30,7 @@ class SteeredLog final : public commitlog::ForwardingLog {
   rt::Task<Result<std::optional<SharedBytes>>> read(Position at) override {
     co_await rt::sleep_for(loop_, read_takes);
     if (reads_fail) co_return fail(ErrorCode::unavailable, "503");
-    if (shows_nothing) co_return std::nullopt;
+    if (shows_nothing || (seems_to_end && at >= *seems_to_end)) co_return std::nullopt;
     co_return co_await inner_.read(at);
   }
   rt::Task<Result<Position>> read_floor() override {
@@ -38,6 +39,8 @@ class SteeredLog final : public commitlog::ForwardingLog {
   }
   bool guards_floor() const override { return local; }
   bool reads_one_by_one() const override { return one_by_one; }
+  bool absence_is_proof() const override { return !replicated; }
+  std::size_t entry_bytes_max() const override { return largest_entry; }
   std::string describe() const override { return "steered log"; }
 
   Duration create_takes = 5ms;
@@ -45,6 +48,10 @@ class SteeredLog final : public commitlog::ForwardingLog {
   Duration floor_takes = 0ms;
   bool local = false;
   bool one_by_one = false;
+  bool replicated = false;
+  /// A replica that is cut off answers: it has no entry from here on, and takes none.
+  std::optional<Position> seems_to_end;
+  std::size_t largest_entry = commitlog::kEntryBytesMax;
   bool refused_creates_land = false;
   bool creates_unclear = false;
   bool reads_fail = false;
