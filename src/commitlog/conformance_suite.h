@@ -131,7 +131,7 @@ TEST_P(CommitLogConformance, keeps_empty_and_large_entries_of_many_parts) {
   }
   auto outcome = run(log().create(Position(1), chain));
   ASSERT_TRUE(outcome);
-  std::string large(3'000'000, 'L');
+  std::string large(std::min<std::size_t>(3'000'000, log().entry_bytes_max()), 'L');
   create(2, large);
   EXPECT_EQ(read(0, 1), "");
   EXPECT_TRUE(read(1, 1) == whole);
@@ -139,7 +139,8 @@ TEST_P(CommitLogConformance, keeps_empty_and_large_entries_of_many_parts) {
 }
 
 TEST_P(CommitLogConformance, refuses_what_is_too_large) {
-  auto outcome = run(log().create(Position(0), BytesChain(Buffer::make(kEntryBytesMax + 1))));
+  auto outcome =
+      run(log().create(Position(0), BytesChain(Buffer::make(log().entry_bytes_max() + 1))));
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, ErrorCode::too_large);
   EXPECT_EQ(read(0), "absent");

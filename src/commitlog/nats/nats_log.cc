@@ -1,0 +1,251 @@
+#include "commitlog/nats/nats_log.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/narrow.h"
+#include "rt/event.h"
+
+namespace weir::commitlog {
+
+namespace {
+
+/// A request may take this long, and a microsecond more for each byte.
+constexpr Duration kRequestWait = 3s;
+/// Replicas, limits and the stream itself can change at any time, and are looked at this often.
+constexpr Duration kLookInterval = 5s;
+/// A leader counts a message for conditions before its replicas have it and it can be read.
+constexpr Duration kWinnerWait = 1s;
+constexpr Duration kWinnerPauseFirst = 100us;
+constexpr Duration kStartPause = 100ms;
+/// The headers of a publish count towards the server's limits.
+constexpr std::size_t kHeaderRoomBytes = 1'024;
+static_assert(nats::kExpectBytesMax < kHeaderRoomBytes);
+
+bool is_refusal(const Error& error) {
+  return error.is(ErrorCode::unavailable) || error.is(ErrorCode::out_of_space) ||
+         error.is(ErrorCode::too_large) || error.is(ErrorCode::configuration) ||
+         error.is(ErrorCode::invalid_argument);
+}
+
+bool has_one_subject(const nats::StreamConfig& config) {
+  return config.subjects.size() == 1 && nats::check_subject(config.subjects.front());
+}
+
+}  // namespace
+
+NatsLog::NatsLog(Parts parts, nats::OwnStream stream)
+    : parts_(parts), stream_(std::move(stream)), jetstream_(parts.client) {}
+
+std::string NatsLog::describe() const { return nats::describe_stream(parts_.client, stream_.name); }
+
+MonoTime NatsLog::deadline(std::size_t bytes) const {
+  return parts_.client.loop().now() + kRequestWait + narrow<std::int64_t>(bytes) * 1us;
+}
+
+std::unexpected<Error> NatsLog::below_floor(Position at) const {
+  return fail(ErrorCode::precondition, "position " + std::to_string(at.value) +
+                                           " lies below the floor " + std::to_string(floor_.value) +
+                                           " of " + describe());
+}
+
+/// Says what the failure of a request means when it does not matter whether it was applied.
+Error NatsLog::failure(Error error) const {
+  if (!error.is(ErrorCode::not_found)) return nats::as_passing(std::move(error));
+  return {ErrorCode::unavailable, "the stream " + stream_.name +
+                                      " is missing; if it was deleted, restore it from a backup"};
+}
+
+// --- the stream ---
+
+rt::Task<Result<void>> NatsLog::start(MonoTime deadline) {
+  rt::Loop& loop = parts_.client.loop();
+  Result<nats::StreamState> state = co_await look();
+  while (!state && state.error().is(ErrorCode::unavailable) && loop.now() < deadline) {
+    co_await rt::sleep_for(loop, kStartPause);
+    state = co_await look();
+  }
+  if (!state) co_return with_context(state.error(), "opening the commit log at " + describe());
+  if (stream_.read_only) co_return Result<void>{};
+  WEIR_CO_TRY(safe_);
+  if (replicas_ < stream_.replicas)
+    parts_.logger.warn("log_has_fewer_replicas",
+                       {{"log", describe()},
+                        {"replicas", replicas_},
+                        {"asked_for", stream_.replicas},
+                        {"advice", "weir changes no stream that exists; update its replicas"}});
+  if (replicas_ == 1 && stream_.storage == nats::Storage::file)
+    parts_.logger.warn("log_has_one_replica",
+                       {{"log", describe()},
+                        {"advice",
+                         "a power cut can lose what was acknowledged; use three replicas, or set "
+                         "sync_interval: always on the server"}});
+  co_return Result<void>{};
+}
+
+rt::Task<Result<nats::StreamState>> NatsLog::look() {
+  WEIR_CO_TRY(present_);
+  WEIR_CO_TRY(nats::check_stream_name(stream_.name));
+  const bool first = subject_.empty();
+  const MonoTime begun = parts_.client.loop().now();
+  Result<nats::StreamInfo> info;
+  if (first && !stream_.read_only) {
+    const std::string subject = stream_.name + "." + parts_.random.id128<Nonce>().hex();
+    info = co_await nats::find_or_create(jetstream_, nats::config_of(stream_, subject), deadline());
+  } else {
+    info = co_await jetstream_.stream_info(stream_.name, deadline());
+  }
+  if (!info && first && info.error().is(ErrorCode::not_found))
+    co_return fail(ErrorCode::not_found, "there is no stream " + stream_.name);
+  if (!info) co_return std::unexpected(failure(std::move(info).error()));
+  WEIR_CO_TRY(adopt(*info));
+  looked_ = begun;
+  looked_on_connection_ = parts_.client.counts().connections;
+  co_return info->state;
+}
+
+rt::Task<Result<void>> NatsLog::look_if_due() {
+  WEIR_CO_TRY(present_);
+  if (subject_.empty() || parts_.client.loop().now() - looked_ >= kLookInterval ||
+      parts_.client.counts().connections != looked_on_connection_)
+    WEIR_CO_TRY(co_await look());
+  co_return Result<void>{};
+}
+
+Result<void> NatsLog::adopt(const nats::StreamInfo& info) {
+  const nats::StreamConfig& config = info.config;
+  if (settled_ && std::ranges::find(config.subjects, subject_) == config.subjects.end())
+    present_ = fail(ErrorCode::not_found,
+                    "the stream " + stream_.name + " was made anew, or its subject was changed");
+  WEIR_TRY(present_);
+  const Result<void> one_subject =
+      has_one_subject(config)
+          ? Result<void>()
+          : fail(ErrorCode::configuration, "the stream " + stream_.name +
+                                               " must have exactly one subject, without wildcards");
+  if (!settled_) {
+    WEIR_TRY(one_subject);
+    if (subject_.empty() && !stream_.read_only) WEIR_TRY(set_entry_limit(config));
+    // Of brokers that create the stream at the same moment, an old server may let the last one win.
+    subject_ = config.subjects.front();
+    settled_ = info.state.last > 0;
+  }
+  safe_ = one_subject ? nats::check_keeps_messages(config, nats::config_of(stream_, subject_))
+                      : one_subject;
+  replicas_ = std::max({replicas_, config.replicas, 1});
+  if (info.state.first > 0) floor_ = std::max(floor_, Position(info.state.first - 1));
+  return {};
+}
+
+Result<void> NatsLog::set_entry_limit(const nats::StreamConfig& config) {
+  std::size_t most = parts_.client.server().max_payload;
+  std::string setting = "max_payload of the NATS servers";
+  if (config.max_message_bytes > 0 && std::cmp_less(config.max_message_bytes, most)) {
+    most = narrow<std::size_t>(config.max_message_bytes);
+    setting = "max_msg_size of the stream " + stream_.name;
+  }
+  if (most < kEntryBytesMin + kHeaderRoomBytes)
+    return fail(ErrorCode::configuration,
+                setting + " is " + std::to_string(most) +
+                    " bytes, too little for the entries of the commit log; set it to 1MB or more");
+  entry_bytes_max_ = std::min(most - kHeaderRoomBytes, kEntryBytesMax);
+  return {};
+}
+
+// --- entries ---
+
+rt::Task<Result<CreateOutcome>> NatsLog::create(Position at, BytesChain entry) {
+  if (stream_.read_only) co_return fail(ErrorCode::configuration, describe() + " is read-only");
+  WEIR_CO_TRY(co_await look_if_due());
+  WEIR_CO_TRY(safe_);
+  if (entry.size() > entry_bytes_max_)
+    co_return fail(ErrorCode::too_large,
+                   "an entry of " + std::to_string(entry.size()) + " bytes exceeds the " +
+                       std::to_string(entry_bytes_max_) + " of " + describe());
+  const MonoTime until = deadline(entry.size());
+  nats::Outgoing message{.subject = subject_, .body = std::move(entry)};
+  const auto answer =
+      co_await jetstream_.publish(std::move(message), {.last_sequence = at.value}, until);
+  if (!answer && is_refusal(answer.error())) co_return std::unexpected(answer.error());
+  if (!answer) co_return CreateOutcome::unknown;
+
+  using enum nats::PublishAnswer::Kind;
+  if (answer->kind == no_responders) {
+    WEIR_CO_TRY(co_await look());
+    co_return fail(ErrorCode::unavailable, "the stream " + stream_.name + " has no leader");
+  }
+  if (answer->kind == stored) {
+    settled_ = true;
+    co_return answer->sequence == at.value + 1 ? CreateOutcome::won : CreateOutcome::unknown;
+  }
+  if (answer->last_sequence && *answer->last_sequence < at.value)
+    co_return fail(ErrorCode::precondition,
+                   "position " + std::to_string(at.value) + " lies beyond the " +
+                       std::to_string(*answer->last_sequence) + " entries of " + describe());
+  co_return co_await await_winner(at);
+}
+
+rt::Task<Result<CreateOutcome>> NatsLog::await_winner(Position at) {
+  rt::Loop& loop = parts_.client.loop();
+  const MonoTime give_up = loop.now() + kWinnerWait;
+  for (Duration pause = kWinnerPauseFirst;; pause *= 2) {
+    const auto found = co_await read(at);
+    if (found && *found) co_return CreateOutcome::exists;
+    if (!found && (found.error().is(ErrorCode::precondition) || !present_))
+      co_return std::unexpected(found.error());
+    if (!found || loop.now() >= give_up) co_return CreateOutcome::unknown;
+    co_await rt::sleep_for(loop, std::min(pause, give_up - loop.now()));
+  }
+}
+
+/// Asking for the next message from a sequence on tells the end of the log from its purged
+/// beginning in one request.
+rt::Task<Result<std::optional<SharedBytes>>> NatsLog::read(Position at) {
+  WEIR_CO_TRY(co_await look_if_due());
+  if (at < floor_) co_return below_floor(at);
+  nats::Found found = co_await jetstream_.get(stream_.name, nats::Query::next(at.value + 1),
+                                              nats::ReadFrom::leader, deadline(entry_bytes_max_));
+  if (!found) co_return std::unexpected(failure(std::move(found).error()));
+  if (!*found) co_return std::nullopt;
+  nats::StoredMessage& message = **found;
+  if (message.subject != subject_ || message.sequence != at.value + 1) WEIR_CO_TRY(co_await look());
+  settled_ = true;
+  if (message.sequence == at.value + 1) co_return std::move(message.body);
+  if (at < floor_) co_return below_floor(at);
+  // The look may have reached a leader that does not know of the purge.
+  co_return fail(absence_is_proof() ? ErrorCode::corrupt : ErrorCode::unavailable,
+                 describe() + " lacks position " + std::to_string(at.value) +
+                     ", but has later ones; if its message was deleted, restore the stream");
+}
+
+// --- the floor ---
+
+rt::Task<Result<Position>> NatsLog::read_floor() {
+  WEIR_CO_TRY(co_await look());
+  co_return floor_;
+}
+
+rt::Task<Result<void>> NatsLog::raise_floor(Position to) {
+  if (stream_.read_only) co_return fail(ErrorCode::configuration, describe() + " is read-only");
+  const Result<nats::StreamState> state = co_await look();
+  if (!state) co_return std::unexpected(state.error());
+  if (to <= floor_) co_return Result<void>{};
+  // A purge beyond the end would make the server skip sequences.
+  if (to.value >= state->last)
+    co_return fail(ErrorCode::precondition, "the floor " + std::to_string(to.value) +
+                                                " would lie beyond the tail of " + describe());
+  auto purged = co_await jetstream_.purge(stream_.name, {.below = to.value + 1}, deadline());
+  if (!purged) co_return std::unexpected(failure(std::move(purged).error()));
+  floor_ = std::max(floor_, to);
+  co_return Result<void>{};
+}
+
+/// Raising the floor has removed the entries already.
+rt::Task<Result<void>> NatsLog::remove(Position, Position last) {
+  WEIR_CO_TRY(co_await look());
+  if (last < floor_) co_return Result<void>{};
+  co_return fail(ErrorCode::precondition, "position " + std::to_string(last.value) +
+                                              " does not lie below the floor of " + describe());
+}
+
+}  // namespace weir::commitlog
