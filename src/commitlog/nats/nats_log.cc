@@ -126,7 +126,7 @@ Result<void> NatsLog::adopt(const nats::StreamInfo& info) {
   if (!settled_) {
     WEIR_TRY(one_subject);
     if (subject_.empty() && !stream_.read_only) WEIR_TRY(set_entry_limit(config));
-    // Of brokers that create the stream at the same moment, an old server may let the last one win.
+    // When several brokers create the stream at once, an old server may keep the last subject.
     subject_ = config.subjects.front();
     settled_ = info.state.last > 0;
   }
