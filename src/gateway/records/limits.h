@@ -14,6 +14,8 @@ inline constexpr std::size_t kAppendHeaderBytesMax = 576;
 inline constexpr std::int64_t kOffsetJump = std::int64_t{1} << 40;
 /// A batch that reaches beyond this offset is foreign, and none is appended there.
 inline constexpr std::int64_t kOffsetMax = INT64_MAX - 2 * kOffsetJump;
+/// Some servers store messages from this sequence on, and then say that there are none.
+inline constexpr std::uint64_t kHugeSequence = std::uint64_t{1} << 62;
 
 /// A partition remembers this many producers; one more displaces the longest idle.
 inline constexpr std::size_t kPartitionProducersMax = 4'096;

@@ -176,7 +176,10 @@ struct Partition : std::enable_shared_from_this<Partition> {
   /// Without batches, this many messages are asked for at once.
   std::size_t width = kReadMessagesMax;
   std::size_t recent_message_bytes = 0;
+  nats::Sequence greatest_read = 0;
+  /// Until these times nobody tries to switch direct gets on, and none is made.
   MonoTime direct_retry = MonoTime::min();
+  MonoTime direct_pause = MonoTime::min();
 };
 
 class Partitions {

@@ -51,7 +51,11 @@ class RacesTest : public RecordsTest {
   /// An old gateway reads the last message, and publishes a while later without a condition.
   void step_old_gateway() {
     if (old_base) {
-      store({.base = *old_base, .producer = 1, .sequence = 0, .timestamp_ms = old_sent++});
+      store({.base = *old_base,
+             .records = 1 + static_cast<int>(random.below(6)),
+             .producer = 1,
+             .sequence = 0,
+             .timestamp_ms = old_sent++});
       (void)nats.client.publish({"_kafka.tail.kafka-t-0"});
       old_base.reset();
     } else if (old_sent < 3 * kBatches) {

@@ -166,6 +166,19 @@ TEST_P(RecordsTest, small_messages_come_256_to_a_round_trip_and_a_search_takes_f
   EXPECT_LE(b.count("reads") - before, 3u);
 }
 
+TEST_P(RecordsTest, direct_gets_that_get_no_answer_delay_one_fetch_only) {
+  store_many(0, 3);
+  Gateway& a = start(0);
+  a.info();
+  nats.server.set_hook([](const nats::sim::Request& request) {
+    return request.message.subject.contains(".DIRECT.") ? Fate{Fate::Kind::lose_request} : Fate{};
+  });
+  EXPECT_EQ(a.read_all().size(), 3u);
+  const MonoTime limit = a.soon(1s);
+  EXPECT_EQ(a.read_all().size(), 3u);
+  EXPECT_LT(a.soon(0s), limit);
+}
+
 TEST_P(RecordsTest, a_parked_fetch_is_woken_with_and_without_an_announcement) {
   model.set_replica_lag(1h);
   make_stream({.replicas = 3, .allow_direct = true});
@@ -215,9 +228,9 @@ TEST_P(RecordsTest, the_next_gateway_pays_the_copies_that_a_dead_one_owed) {
   EXPECT_EQ(b.read_all(), expected);
   EXPECT_EQ(b.count("copied_messages"), 500u);
   b.run(b.records.stop(b.soon()));
-  Gateway& c = start(0);
-  EXPECT_EQ(c.read_all(300), expected);
+  Gateway& c = start();
   EXPECT_EQ(c.read_all(450), Log(expected.begin() + 51, expected.end()));
+  EXPECT_EQ(c.read_all(300), expected);
   EXPECT_EQ(c.count("copied_messages"), 0u);
 }
 

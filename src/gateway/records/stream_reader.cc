@@ -5,6 +5,7 @@ namespace {
 
 /// A stream that does not allow direct gets may leave them unanswered.
 constexpr Duration kDirectWaitMax = 2s;
+constexpr Duration kDirectPause = 1min;
 constexpr Duration kDirectRetry = 10min;
 /// A request and its answer are counted as at least this many bytes.
 constexpr std::size_t kRequestBytes = 1'024;
@@ -40,15 +41,25 @@ rt::Task<Result<Read>> StreamReader::read(Partition& partition, ReadAsk ask, Mon
   messages_.add(messages.size());
   std::size_t sum = 0;
   for (const StreamMessage& message : messages) sum += message.body.size();
-  if (!messages.empty()) partition.recent_message_bytes = sum / messages.size();
+  if (!messages.empty()) {
+    partition.recent_message_bytes = sum / messages.size();
+    partition.greatest_read = std::max(partition.greatest_read, messages.back().sequence);
+  }
   while (ask.last != 0 && !messages.empty() && messages.back().sequence > ask.last)
     messages.pop_back();
   co_return read;
 }
 
+bool StreamReader::can_use_direct(const Partition& partition) const {
+  // On 2.9, a replicated stream answers none from their switching on to its next election.
+  return context_.loop.now() >= partition.direct_pause &&
+         (partition.facts.replicas <= 1 ||
+          context_.bulk.client().server().version >= nats::Version{2, 10, 0});
+}
+
 rt::Task<Result<Read>> StreamReader::read_anywhere(Partition& partition, ReadAsk ask,
                                                    MonoTime deadline) {
-  if (partition.facts.allow_direct) {
+  if (partition.facts.allow_direct && can_use_direct(partition)) {
     const MonoTime soon = std::min(deadline, context_.loop.now() + kDirectWaitMax);
     Result<Read> read;
     if (context_.bulk.has_batches() && ask.messages_max > 1)
@@ -56,8 +67,7 @@ rt::Task<Result<Read>> StreamReader::read_anywhere(Partition& partition, ReadAsk
     else
       read = co_await read_each(partition, ask, nats::ReadFrom::direct, soon);
     if (read && (!read->messages.empty() || ask.last == 0)) co_return read;
-    // The next look at the stream tells whether it still allows them.
-    if (!read) partition.facts.allow_direct = false;
+    if (!read) partition.direct_pause = context_.loop.now() + kDirectPause;
   }
   co_return co_await read_each(partition, ask, nats::ReadFrom::leader, deadline);
 }
@@ -121,7 +131,9 @@ rt::Task<Result<Read>> StreamReader::read_each(Partition& partition, ReadAsk ask
 }
 
 rt::Task<void> StreamReader::allow_direct(Partition& partition, MonoTime deadline) {
-  if (partition.facts.allow_direct || context_.loop.now() < partition.direct_retry) co_return;
+  if (partition.facts.allow_direct || !can_use_direct(partition) ||
+      context_.loop.now() < partition.direct_retry)
+    co_return;
   partition.direct_retry = context_.loop.now() + kDirectRetry;
   // An update sends the whole configuration, so it must be as fresh as it can be.
   auto info = co_await context_.jetstream.stream_info(partition.stream, deadline);

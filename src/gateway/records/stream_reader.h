@@ -35,6 +35,7 @@ class StreamReader {
   rt::Task<void> allow_direct(Partition& partition, MonoTime deadline);
 
  private:
+  bool can_use_direct(const Partition& partition) const;
   rt::Task<Result<Read>> read_batch(Partition& partition, ReadAsk ask, MonoTime deadline);
   rt::Task<Result<Read>> read_each(Partition& partition, ReadAsk ask, nats::ReadFrom from,
                                    MonoTime deadline);

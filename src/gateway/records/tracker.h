@@ -64,7 +64,7 @@ class Tracker {
   rt::Task<Result<void>> survey(Partition& partition, nats::Sequence last, MonoTime deadline);
   rt::Task<Result<void>> read_up_to(Partition& partition, nats::Sequence last, MonoTime deadline);
   rt::Task<Result<void>> find_start(Partition& partition, MonoTime deadline);
-  Result<void> believe_absence(Partition& partition);
+  Result<void> believe_absence(Partition& partition, nats::Sequence last);
   void plan_note(Partition& partition);
 
   Parts parts_;

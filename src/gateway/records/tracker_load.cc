@@ -189,7 +189,13 @@ void Tracker::unload(Partition& partition) {
   partition.note_due.reset();
 }
 
-Result<void> Tracker::believe_absence(Partition& partition) {
+Result<void> Tracker::believe_absence(Partition& partition, nats::Sequence last) {
+  if (last >= kHugeSequence && partition.greatest_read < kHugeSequence)
+    return fail(
+        ErrorCode::unavailable,
+        "the server does not return the messages of the stream " + partition.stream +
+            ", as nats-server 2.15 does for sequences above 2^62 in files; serve the stream "
+            "from another release");
   if (partition.absent.is_settled(partition.facts.replicas, context_.loop.now())) return {};
   return fail(ErrorCode::unavailable,
               "the newest message of the stream " + partition.stream + " cannot be read");
@@ -210,7 +216,7 @@ rt::Task<Result<void>> Tracker::survey(Partition& partition, nats::Sequence last
       const auto read = co_await parts_.reader.read(partition, ask, deadline);
       if (!read) co_return std::unexpected(read.error());
       if (read->messages.empty()) {
-        WEIR_CO_TRY(believe_absence(partition));
+        WEIR_CO_TRY(believe_absence(partition, last));
         fold.place.sequence = last;
       }
       for (const StreamMessage& message : read->messages) {
@@ -251,7 +257,7 @@ rt::Task<Result<void>> Tracker::read_up_to(Partition& partition, nats::Sequence 
     auto read = co_await parts_.reader.read(partition, ask, deadline);
     if (!read) co_return std::unexpected(read.error());
     if (read->messages.empty() && fold.place.sequence < last) {
-      WEIR_CO_TRY(believe_absence(partition));
+      WEIR_CO_TRY(believe_absence(partition, last));
       fold.lose(last, last);
     }
     for (StreamMessage& message : read->messages)
