@@ -19,7 +19,8 @@ constexpr OptionSpec kOptions[] = {
     {.name = "log",
      .kind = OptionKind::url,
      .value_name = "URL",
-     .help = "Where the commit log lives, if not in the store.",
+     .help = "Where the commit log lives, if not in the store: a URL as for --store, or "
+             "nats://HOST:PORT/NAME for a stream of JetStream.",
      .fallback_note = "the store",
      .from_environment = true},
     {.name = "listen",

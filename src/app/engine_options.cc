@@ -1,6 +1,7 @@
 #include "app/engine_options.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "base/ensure.h"
 #include "broker/config/config_def.h"
@@ -47,8 +48,11 @@ std::optional<std::int64_t> given_integer(const broker::config::StaticValues& gi
 }  // namespace
 
 objstore::StoreKind kind_of(std::string_view url) {
-  if (url.starts_with("gs:")) return objstore::StoreKind::gcs;
-  if (!url.starts_with("s3:")) return objstore::StoreKind::local;
+  std::string scheme(url.substr(0, url.find("://")));
+  for (char& c : scheme) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  if (scheme == "nats" || scheme == "tls") return objstore::StoreKind::nats;
+  if (scheme == "gs") return objstore::StoreKind::gcs;
+  if (scheme != "s3") return objstore::StoreKind::local;
   std::string_view bucket =
       url.substr(0, url.find_first_of("/?", std::string_view("s3://").size()));
   return bucket.ends_with("--x-s3") ? objstore::StoreKind::s3_express : objstore::StoreKind::s3;
@@ -61,8 +65,9 @@ engine::Options engine_options(const BrokerOptions& options, const std::string& 
   out.zone = options.zone;
   out.shared_identity = options.identity == Identity::shared;
   out.software_version = version;
-  engine::suit_stores(kind_of(options.store_url),
-                      kind_of(options.log_url.value_or(options.store_url)), out);
+  const objstore::StoreKind store =
+      options.gateway ? objstore::StoreKind::nats : kind_of(options.store_url);
+  engine::suit_stores(store, options.log_url ? kind_of(*options.log_url) : store, out);
   if (options.flush_interval_min) out.flush_interval_min = *options.flush_interval_min;
   if (options.flush_interval_max) out.flush_interval_max = *options.flush_interval_max;
   // One of the two given alone may pass the default of the other.
@@ -82,7 +87,7 @@ engine::Options engine_options(const BrokerOptions& options, const std::string& 
   }
   if (is_given(options, "broker.session.timeout.ms"))
     out.session_timeout = kafka_integer(options, "broker.session.timeout.ms") * 1ms;
-  out.segment_bytes = options.segment_bytes_target;
+  if (!options.gateway) out.segment_bytes = options.segment_bytes_target;
   const std::int64_t retention = kafka_integer(options, "offsets.retention.minutes");
   out.offsets_retention = std::min(retention, kRetentionMinutesMax) * 1min;
   out.offsets_retention_check = kafka_integer(options, "offsets.retention.check.interval.ms") * 1ms;

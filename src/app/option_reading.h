@@ -27,6 +27,8 @@ inline std::optional<std::string> text_of(const cli::Settings& settings, std::st
   return settings.text(name);
 }
 
+/// Reads what only a gateway has. `options.kafka` must be read already.
+Result<void> read_gateway(const cli::Settings& settings, BrokerOptions& options);
 /// Reads the listeners, the admin address and their TLS. `options.kafka` must be read already.
 Result<void> read_ports(const cli::Settings& settings, BrokerOptions& options);
 /// Reads the broker's zone and those of its clients. The listeners must be read already.

@@ -40,16 +40,20 @@ Result<void> read_flush(const cli::Settings& settings, BrokerOptions& options) {
   return {};
 }
 
-Result<void> read_sizes(const cli::Settings& settings, BrokerOptions& options) {
+Result<void> read_memory(const cli::Settings& settings, BrokerOptions& options) {
   constexpr std::uint64_t kMemoryMin = 64ull << 20;
-  constexpr std::uint64_t kSegmentMin = 64ull << 10;
-  constexpr std::uint64_t kSegmentMax = 1ull << 30;
-  constexpr std::uint64_t kInlineMax = 64ull << 20;
   if (settings.has("memory")) {
     options.memory_bytes = settings.size("memory");
     if (*options.memory_bytes < kMemoryMin)
       return wrong(settings.one("memory"), "is too little; a broker needs at least 64MiB");
   }
+  return {};
+}
+
+Result<void> read_sizes(const cli::Settings& settings, BrokerOptions& options) {
+  constexpr std::uint64_t kSegmentMin = 64ull << 10;
+  constexpr std::uint64_t kSegmentMax = 1ull << 30;
+  constexpr std::uint64_t kInlineMax = 64ull << 20;
   options.segment_bytes_target = settings.size("segment-bytes");
   if (options.segment_bytes_target < kSegmentMin || options.segment_bytes_target > kSegmentMax)
     return wrong(settings.one("segment-bytes"), "is outside 64KiB to 1GiB");
@@ -62,7 +66,13 @@ Result<void> read_sizes(const cli::Settings& settings, BrokerOptions& options) {
   return {};
 }
 
-Result<void> read_times(const cli::Settings& settings, BrokerOptions& options) {
+Result<void> read_store(const cli::Settings& settings, BrokerOptions& options) {
+  options.store_url = settings.text("store");
+  options.log_url = text_of(settings, "log");
+  WEIR_TRY(read_flush(settings, options));
+  WEIR_TRY(read_sizes(settings, options));
+  if (settings.has("request-budget"))
+    options.request_budget = narrow<std::uint32_t>(settings.integer("request-budget"));
   if (settings.text("log-grace") != "none") {
     Result<std::optional<Duration>> grace = parse_duration(settings.text("log-grace"));
     if (!grace) return with_context(grace.error(), settings.one("log-grace").source);
@@ -70,6 +80,10 @@ Result<void> read_times(const cli::Settings& settings, BrokerOptions& options) {
     if (!options.log_grace || *options.log_grace <= Duration(0))
       return wrong(settings.one("log-grace"), "is no time; give one, as in 5m, or none");
   }
+  return {};
+}
+
+Result<void> read_times(const cli::Settings& settings, BrokerOptions& options) {
   std::optional<Duration> drain = settings.duration("drain-timeout");
   if (!drain)
     return wrong(settings.one("drain-timeout"), "would never end; give a time, as in 30s");
@@ -127,12 +141,11 @@ Result<void> read_names(const cli::Settings& settings, BrokerOptions& options) {
 
 Result<BrokerOptions> broker_options(const cli::Settings& settings) {
   BrokerOptions options;
-  options.store_url = settings.text("store");
-  options.log_url = text_of(settings, "log");
-  WEIR_TRY(read_flush(settings, options));
-  WEIR_TRY(read_sizes(settings, options));
-  WEIR_TRY(read_times(settings, options));
   WEIR_TRY(read_kafka_options(settings, options));
+  const bool is_gateway = settings.command().find("nats") != nullptr;
+  WEIR_TRY(is_gateway ? read_gateway(settings, options) : read_store(settings, options));
+  WEIR_TRY(read_memory(settings, options));
+  WEIR_TRY(read_times(settings, options));
   WEIR_TRY(read_ports(settings, options));
   WEIR_TRY(read_names(settings, options));
   WEIR_TRY(read_zones(settings, options));
@@ -143,8 +156,6 @@ Result<BrokerOptions> broker_options(const cli::Settings& settings) {
     options.node_id = NodeId(narrow<std::int32_t>(settings.integer("node-id")));
   if (settings.text("identity") == "shared") options.identity = Identity::shared;
   if (settings.has("lanes")) options.lanes = narrow<unsigned>(settings.integer("lanes"));
-  if (settings.has("request-budget"))
-    options.request_budget = narrow<std::uint32_t>(settings.integer("request-budget"));
   options.log_level = log_level_of(settings.text("log-level"));
   return options;
 }

@@ -1,4 +1,5 @@
-// What a broker is told from outside: every option of `weir broker`, parsed and cross-checked.
+// What a broker is told from outside: every option of `weir broker` and `weir gateway`, parsed and
+// cross-checked.
 //
 // An optional that is empty means "decide by the store, the machine or the cluster"; whoever uses
 // it says how in its own header. Values are plain; nothing below `app` knows where they came from.
@@ -76,7 +77,32 @@ struct KafkaOption {
   std::string source;
 };
 
+/// NATS allows a stream no more.
+inline constexpr std::int32_t kNatsReplicasMax = 5;
+
+/// How to reach a NATS cluster. All but the URLs are paths.
+struct NatsOptions {
+  /// The URLs have commas between them, and may hold passwords.
+  Secret urls = {};
+  std::optional<std::string> credentials = {};
+  std::optional<std::string> ca = {};
+  std::optional<std::string> certificate = {};
+  std::optional<std::string> key = {};
+};
+
+/// What only a gateway is told. All but `nats` is about the streams that it creates.
+struct GatewayOptions {
+  NatsOptions nats;
+  std::int32_t replicas = 1;
+  bool in_memory = false;
+  /// These two are empty for no limit.
+  std::optional<Duration> retention;
+  std::optional<std::int64_t> retention_bytes;
+};
+
 struct BrokerOptions {
+  /// A gateway has these options, and none of those that are about a store, flushes or peers.
+  std::optional<GatewayOptions> gateway;
   std::string store_url;
   /// Without a URL of its own, the log lives in the store.
   std::optional<std::string> log_url;
@@ -128,7 +154,8 @@ struct BrokerOptions {
   const AdvertiseOption* advertised(const ListenOption& listener) const;
 };
 
-/// Parses the settings of `broker_command()`. Errors: invalid_argument, with source and remedy.
+/// Parses the settings of `broker_command()` or `gateway_command()`. Errors: invalid_argument, with
+/// source and remedy.
 Result<BrokerOptions> broker_options(const cli::Settings& settings);
 
 /// Parses "debug", "info", "warn" or "error"; anything else is a bug.

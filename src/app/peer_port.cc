@@ -10,7 +10,9 @@ namespace {
 constexpr std::size_t kPoolPercent = 8;
 
 rt::Task<Whereabouts> whereabouts(Storage& storage, std::vector<ReadyListener> for_clients) {
-  Whereabouts where{.log = storage.witness() ? LogPlace::directory : LogPlace::memory,
+  // Brokers whose store is a directory share a machine, also if their log is in NATS.
+  const bool is_shared = storage.witness() || storage.has_log_in_nats();
+  Whereabouts where{.log = is_shared ? LogPlace::directory : LogPlace::memory,
                     .host_name = host_name()};
   where.client_hosts.reserve(for_clients.size());
   for (const ReadyListener& listener : for_clients) where.client_hosts.push_back(listener.at.host);

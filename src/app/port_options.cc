@@ -238,7 +238,7 @@ Result<void> read_ports(const cli::Settings& settings, BrokerOptions& options) {
   }
   WEIR_TRY(read_listeners(listen, options));
   std::vector<cli::Setting> advertise = settings.all("advertise");
-  WEIR_TRY(read_peer(settings, advertise, options));
+  if (!options.gateway) WEIR_TRY(read_peer(settings, advertise, options));
   WEIR_TRY(read_advertised(advertise.empty() ? kafka_advertised(options) : advertise, options));
   WEIR_TRY(read_admin(settings, options));
   return read_tls(settings, options);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/broker_command.h"
+#include "app/gateway_command.h"
 #include "app/machine.h"
 #include "app/terminal.h"
 #include "base/units.h"
@@ -67,6 +68,7 @@ Program::Program()
       bucket_commands_(cli::bucket_commands()),
       perf_commands_(cli::perf_commands()) {
   specs_.push_back(&broker_command());
+  specs_.push_back(&gateway_command());
   for (const cli::Command& command : commands_) specs_.push_back(&command.spec);
   for (const cli::PerfCommand& command : perf_commands_) specs_.push_back(&command.spec);
   for (const cli::BucketCommand& command : bucket_commands_) specs_.push_back(&command.spec);
@@ -163,17 +165,20 @@ std::string Program::warn_of_variables(const ProcessInputs& inputs) const {
 
 Invocation Program::parse_command(const cli::CommandSpec& spec, std::span<const std::string> words,
                                   const ProcessInputs& inputs) const {
-  Result<cli::Arguments> arguments = cli::parse_arguments(spec, words);
+  const bool is_gateway = &spec == &gateway_command();
+  Result<cli::Arguments> arguments =
+      is_gateway ? parse_gateway_arguments(words) : cli::parse_arguments(spec, words);
   if (!arguments) return refuse(spec.path, arguments.error());
   if (arguments->help) return say(cli::command_help(spec, columns_of(inputs)));
   if (&spec == &kManual) return say(cli::manual_page(specs_));
   if (&spec == &kCompletion) return complete(spec, arguments->positionals);
-  Result<cli::Settings> settings = load_settings(spec, *arguments, inputs);
+  Result<cli::Settings> settings = is_gateway ? load_gateway_settings(*arguments, inputs)
+                                              : load_settings(spec, *arguments, inputs);
   if (!settings) return refuse(spec.path, settings.error());
   Invocation invocation{.kind = Invocation::Kind::broker,
                         .warning = warn_of_variables(inputs),
                         .settings = std::move(*settings)};
-  if (&spec == &broker_command()) {
+  if (&spec == &broker_command() || is_gateway) {
     if (!invocation.settings->flag("print-config")) return invocation;
     invocation.kind = Invocation::Kind::print;
     invocation.text = cli::describe_settings(

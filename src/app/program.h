@@ -17,7 +17,7 @@ namespace weir::app {
 struct Invocation {
   enum class Kind : unsigned char {
     print,    // print `text` and end with `status`
-    broker,   // run a broker with `settings`
+    broker,   // run a broker or a gateway with `settings`
     cluster,  // run `command` with `settings` and `names`
     bucket,   // run `bucket_command` with `settings` and `names`
     perf,     // run `perf_command` with `settings` and `names`

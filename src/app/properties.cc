@@ -88,9 +88,9 @@ Result<std::vector<cli::FileEntry>> file_options(const cli::CommandSpec& command
     if (usable) continue;
     if (!is_kafka_option(entry.key))
       return bad_line(file_name, entry.line,
-                      "'" + entry.key +
-                          "' is neither an option of weir nor of Kafka; `weir broker --help` lists "
-                          "ours, and Kafka's have dots in their names");
+                      "'" + entry.key + "' is neither an option of weir nor of Kafka; `weir " +
+                          std::string(command.path) +
+                          " --help` lists ours, and Kafka's have dots in their names");
     entry.value = entry.key + "=" + entry.value;
     entry.key = "set";
     entry.whole = true;

@@ -7,18 +7,16 @@
 
 #include "admin/admin_server.h"
 #include "app/allocator_watch.h"
+#include "app/back_end.h"
 #include "app/broker_setup.h"
 #include "app/certificates.h"
-#include "app/disk_reserve.h"
 #include "app/engine_options.h"
 #include "app/file_limit.h"
 #include "app/lanes.h"
 #include "app/machine.h"
-#include "app/peer_port.h"
 #include "app/ring_dump.h"
 #include "app/security.h"
 #include "app/start_retry.h"
-#include "app/storage.h"
 #include "base/metrics.h"
 #include "broker/broker.h"
 #include "broker/config/effective_topic_configs.h"
@@ -26,7 +24,6 @@
 #include "broker/memory_budget.h"
 #include "broker/server.h"
 #include "broker/server_options.h"
-#include "engine/cluster_engine.h"
 #include "rt/asio/file_system.h"
 #include "rt/asio/network.h"
 #include "rt/asio/random.h"
@@ -43,8 +40,6 @@ namespace {
 constexpr Duration kStartMax = 60s;
 /// The exit status of a process that a signal ended, as a shell would give it.
 constexpr int kExitOfSignal = 128;
-/// One attempt to reach a remote store is short, so that a person soon hears what is wrong.
-constexpr Duration kReachMax = 1s;
 /// A healthy store gets this long for its last answers when clients took all of --drain-timeout.
 constexpr Duration kStoreGrace = 500ms;
 /// What a full disk has not taken by then it will not take later.
@@ -54,7 +49,7 @@ constexpr Duration kReadinessCheck = 5s;
 constexpr std::size_t kWorkerThreads = 4;
 constexpr std::size_t kResolverThreads = 2;
 
-/// Everything of one broker process, in the order of its life.
+/// Everything of one broker or gateway process, in the order of its life.
 class BrokerProcess {
  public:
   BrokerProcess(rt::asio::AsioLoop& loop, const BrokerInputs& inputs, Logger& logger)
@@ -80,8 +75,7 @@ class BrokerProcess {
   Result<void> start_admin();
   rt::Task<admin::Verdict> judge(admin::Visitor visitor);
   std::string start_trouble() const;
-  Result<void> open_storage();
-  void note_space(const DiskReserve::Report& report);
+  Result<void> make_back_end();
   rt::Task<Result<void>> start();
   rt::Task<void> stop();
   rt::Task<void> stop_engine_and_storage(MonoTime deadline);
@@ -112,15 +106,13 @@ class BrokerProcess {
   Lanes lanes_{loop_, options_.lanes.value_or(lanes_default())};
   std::vector<broker::BoundListener> bound_;
   std::vector<ReadyListener> ready_;
-  PeerPort peer_port_{{loop_, network_, logger_, metrics_}, options_.peer, memory_.bytes()};
-  std::unique_ptr<Storage> storage_;
   engine::PeerWatch peers_;
-  std::unique_ptr<engine::ClusterEngine> engine_;
+  std::unique_ptr<BackEnd> back_end_;
+  std::unique_ptr<HostedEngine> engine_;
   std::unique_ptr<Security> security_;
   std::unique_ptr<broker::Broker> broker_;
   std::unique_ptr<broker::Server> server_;
   std::unique_ptr<admin::AdminServer> admin_;
-  std::optional<DiskReserve> reserve_;
   StartRetry retry_;
   AllocatorWatch allocator_{loop_, workers_};
   rt::Scope watches_;
@@ -151,7 +143,7 @@ Result<void> BrokerProcess::bind() {
     engine_options_.endpoints.push_back(endpoint_of(options_, options_.listen[i], at));
     ready_.push_back({options_.listen[i].protocol, at});
   }
-  return peer_port_.bind();
+  return back_end_->bind();
 }
 
 /// Before the store is touched: a port that is taken leaves nothing behind, and a long replay or a
@@ -164,8 +156,9 @@ Result<void> BrokerProcess::start_admin() {
                               .is_stopping = [this] { return signal_ != 0; },
                               .requests_in_flight = &broker::requests_in_flight_of(metrics_),
                               .door = admin_door(options_),
-                              .tls = certificates_.of_admin()};
-  sources.pools.push_back(&peer_port_.pool());
+                              .tls = certificates_.of_admin(),
+                              .root_leads_to_stream = options_.gateway.has_value()};
+  if (const MemoryPool* pool = back_end_->own_pool()) sources.pools.push_back(pool);
   sources.door.judge = [this](admin::Visitor visitor) { return judge(std::move(visitor)); };
   auto admin =
       admin::AdminServer::start(loop_, network_, *options_.admin, std::move(sources), logger_);
@@ -184,83 +177,61 @@ std::string BrokerProcess::start_trouble() const {
   return of_commits.empty() ? retry_.trouble() : of_commits;
 }
 
-Result<void> BrokerProcess::open_storage() {
-  auto storage = Storage::open({.loop = loop_,
-                                .workers = workers_,
-                                .files = files_,
-                                .random = random_,
-                                .metrics = metrics_,
-                                .logger = logger_,
-                                .environment = environment_,
-                                .disk_reserve_bytes = options_.disk_reserve_bytes},
-                               options_.store_url, options_.log_url);
-  if (!storage) return std::unexpected(storage.error());
-  storage_ = std::move(*storage);
-  reserve_.emplace(DiskReserve::Parts{loop_, workers_, metrics_, logger_}, storage_->disks());
+Result<void> BrokerProcess::make_back_end() {
+  const BackEnd::Parts parts{.loop = loop_,
+                             .network = network_,
+                             .workers = workers_,
+                             .files = files_,
+                             .random = random_,
+                             .metrics = metrics_,
+                             .logger = logger_,
+                             .options = options_,
+                             .environment = environment_,
+                             .cache_pool = memory_.cache,
+                             .topic_configs = topic_configs_,
+                             .peers = peers_,
+                             .retry = retry_};
+  auto made = options_.gateway ? gateway_back_end(parts) : bucket_back_end(parts, memory_.bytes());
+  if (!made) return std::unexpected(made.error());
+  back_end_ = std::move(*made);
   return {};
 }
 
-void BrokerProcess::note_space(const DiskReserve::Report& report) {
-  // All brokers of a directory write to its disk, so each may count on its share only.
-  engine_->note_room(report.room_bytes /
-                     std::max<std::size_t>(1, engine_->catalog().brokers().size()));
-  engine_->maintenance().note_space(report.of_segments);
-}
-
 rt::Task<Result<void>> BrokerProcess::start() {
+  WEIR_CO_TRY(make_back_end());
   WEIR_CO_TRY(bind());
   WEIR_CO_TRY(start_admin());
-  WEIR_CO_TRY(open_storage());
-  WEIR_CO_TRY(co_await retry_.run(kReachMax, [this](MonoTime by) { return storage_->start(by); }));
-  WEIR_CO_TRY(co_await peer_port_.open(*storage_, ready_, engine_options_.endpoints));
-  peers_.use_links(peer_port_.mesh());
-  engine_ = std::make_unique<engine::ClusterEngine>(
-      engine::ClusterEngine::Parts{
-          .loop = loop_,
-          .random = random_,
-          .store = storage_->store(),
-          .log = storage_->log(),
-          .cache_pool = memory_.cache,
-          .witness = storage_->witness(),
-          .logger = logger_,
-          .metrics = metrics_,
-          .topic_configs = &topic_configs_,
-          .cold_store = &storage_->store(objstore::RequestClass::cold_read),
-          .maintenance_store = &storage_->store(objstore::RequestClass::maintenance),
-          .maintenance_log = &storage_->maintenance_log(),
-          .workers = &workers_,
-          .peers = storage_->witness() ? nullptr : &peers_,
-          .mesh = peer_port_.mesh()},
-      engine_options_);
+  auto opened = co_await back_end_->open(engine_options_, ready_);
+  if (!opened) co_return std::unexpected(opened.error());
+  engine_ = std::move(*opened);
   set_ring_to_dump(&engine_->decisions());
   if (admin_) admin_->add_ring(engine_->decisions());
-  watches_.spawn(reserve_->watch([this](const auto& report) { note_space(report); }));
   WEIR_CO_TRY(co_await retry_.run(kStartMax, [this](MonoTime by) { return engine_->start(by); }));
-  const broker::BrokerParts parts{*engine_, workers_, random_, memory_, metrics_, logger_, kafka_};
+  const broker::BrokerParts parts{engine_->api(), workers_, random_, memory_,
+                                  metrics_,       logger_,  kafka_};
   security_ = std::make_unique<Security>(with_zones(parts, options_), options_, environment_);
   WEIR_CO_TRY(
       co_await retry_.run(kStartMax, [this](MonoTime by) { return security_->create_admin(by); }));
-  security_->start([this] { return engine_->proposer().incarnation(); });
+  security_->start([this] { return engine_->incarnation(); });
   broker_ = std::make_unique<broker::Broker>(security_->parts(), broker::handlers::handler_table());
-  server_options_.capacity =
-      connections_max(memory_of(options_), {.lanes = lanes_.all().size(),
-                                            .remote_stores = storage_->remote_stores(),
-                                            .has_links = peer_port_.mesh() != nullptr});
+  DescriptorUsers users = back_end_->descriptor_users();
+  users.lanes = lanes_.all().size();
+  server_options_.capacity = connections_max(memory_of(options_), users);
   server_ =
       std::make_unique<broker::Server>(*broker_, server_options_, lanes_.all(), std::move(bound_));
   co_await rt::resume_on(lanes_.first());
   server_->start();
   co_await rt::resume_on(loop_);
-  if (admin_) admin_->set_engine(engine_.get());
+  if (admin_) admin_->set_engine(&engine_->api());
   co_return Result<void>{};
 }
 
 void BrokerProcess::print_ready() {
   serving_ = true;
-  warn_of_missing_zones(options_, engine_->catalog().brokers(), logger_);
+  warn_of_missing_zones(options_, engine_->api().catalog().brokers(), logger_);
   logger_.info("serving", {{"version", version_},
-                           {"store", storage_->store().describe()},
-                           {"cluster_id", engine_->catalog().cluster_id()},
+                           {"store", back_end_->describe()},
+                           {"cluster_id", engine_->api().catalog().cluster_id()},
                            {"new_cluster", engine_->founded() ? "yes" : "no"},
                            {"connections_max", server_options_.capacity},
                            {"advertise", client_addresses(engine_options_.endpoints)}});
@@ -291,7 +262,7 @@ rt::Task<void> BrokerProcess::serve() {
   bool was_ready = true;
   while (signal_ == 0) {
     if (!engine_->halt_reason().empty()) co_return;
-    const std::optional<std::string> not_ready = engine_->not_ready_reason();
+    const std::optional<std::string> not_ready = engine_->api().not_ready_reason();
     if (was_ready && not_ready) logger_.warn("not_ready", {{"reason", *not_ready}});
     if (!was_ready && !not_ready) logger_.info("ready_again");
     was_ready = !not_ready;
@@ -313,25 +284,25 @@ rt::Task<void> BrokerProcess::cut_storage(MonoTime deadline, rt::Event& stopped)
   logger_.warn("store_cut_off", {{"advice",
                                   "the store did not answer until the end of --drain-timeout; what "
                                   "was under way may or may not be stored"}});
-  co_await storage_->cut();
+  co_await back_end_->cut();
 }
 
 /// Engine and storage wait for their requests, and a store that hangs would keep them for minutes.
 rt::Task<void> BrokerProcess::stop_engine_and_storage(MonoTime deadline) {
   rt::Event stopped(loop_);
   rt::Scope scope(loop_);
-  if (storage_) scope.spawn(cut_storage(std::max(deadline, loop_.now() + kStoreGrace), stopped));
+  if (back_end_) scope.spawn(cut_storage(std::max(deadline, loop_.now() + kStoreGrace), stopped));
   if (engine_) co_await engine_->stop(deadline);
   co_await peers_.join();
-  if (storage_ && storage_->witness()) co_await storage_->witness()->withdraw();
-  if (storage_) co_await storage_->stop();
+  if (back_end_) co_await back_end_->stop();
   stopped.notify_all();
   co_await scope.join();
 }
 
 rt::Task<void> BrokerProcess::stop() {
   MonoTime deadline = loop_.now() + options_.drain_timeout;
-  if (reserve_ && reserve_->full()) deadline = std::min(deadline, loop_.now() + kFullDiskDrainMax);
+  if (back_end_ && back_end_->is_full())
+    deadline = std::min(deadline, loop_.now() + kFullDiskDrainMax);
   memory_.stop();
   peers_.stop();
   if (engine_) engine_->will_stop();
@@ -372,7 +343,6 @@ rt::Task<Result<int>> BrokerProcess::run() {
   signals.stop();
   allocator_.stop();
   certificates_.stop();
-  if (reserve_) reserve_->stop();
   co_await watches_.join();
   // Buffers in the cache are counted by pools that live longer than the engine.
   server_.reset();
@@ -381,7 +351,7 @@ rt::Task<Result<int>> BrokerProcess::run() {
   admin_.reset();
   set_ring_to_dump(nullptr);
   engine_.reset();
-  storage_.reset();
+  back_end_.reset();
   if (!ended) co_return std::unexpected(ended.error());
   co_return 0;
 }

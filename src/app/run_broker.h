@@ -1,5 +1,5 @@
-// run_broker: builds one broker out of its options, serves until it is asked to stop, and takes it
-// down again.
+// run_broker: builds one broker or gateway out of its options, serves until it is asked to stop,
+// and takes it down again.
 //
 // Tests: end to end only, in tests/e2e.
 #pragma once

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "app/engine_options.h"
+#include "app/nats_access.h"
 #include "cli/settings.h"
 #include "commitlog/file_log.h"
 #include "commitlog/file_log_reader.h"
 #include "commitlog/memory_log.h"
+#include "commitlog/nats/nats_log.h"
 #include "commitlog/object_log.h"
 #include "objstore/file/file_store.h"
 #include "objstore/memory_store.h"
@@ -16,8 +19,10 @@ namespace weir::app {
 
 namespace {
 
-/// Variables were expanded when the option was read.
+/// Variables were expanded when the option was read. A URL of NATS has a form of its own, so only
+/// its scheme is returned.
 Result<objstore::StoreUrl> parse(const std::string& text) {
+  if (kind_of(text) == objstore::StoreKind::nats) return objstore::StoreUrl{.scheme = "nats"};
   return objstore::parse_store_url(text, {});
 }
 
@@ -58,6 +63,19 @@ std::unexpected<Error> cannot_open(Error error, const std::string& what, const s
 
 }  // namespace
 
+struct Storage::NatsLink {
+  explicit NatsLink(std::unique_ptr<NatsAccess> opened)
+      : access(std::move(opened)), client(access->context(), access->options()) {}
+
+  std::unique_ptr<NatsAccess> access;
+  nats::Client client;
+  /// This is the object of `log_`.
+  commitlog::NatsLog* log = nullptr;
+};
+
+Storage::Storage(Parts parts) : parts_(parts) {}
+Storage::~Storage() = default;
+
 Result<void> check_lasting(const objstore::StoreUrl& store, const objstore::StoreUrl& log) {
   if (lasts(store) == lasts(log)) return {};
   if (lasts(log))
@@ -80,6 +98,10 @@ Result<void> Storage::open_store(const objstore::StoreUrl& url) {
     store_ = std::make_unique<objstore::NullStore>();
     return {};
   }
+  if (url.scheme == "nats")
+    return fail(ErrorCode::invalid_argument,
+                "NATS is no store; `weir gateway --nats URL` keeps records in its streams, and "
+                "--log nats://HOST:PORT/NAME the commit log of a bucket");
   if (RemoteStorage::serves(url)) return open_remote(url, "data", remote_store_);
   auto file = objstore::file_url(url);
   if (!file) return std::unexpected(file.error());
@@ -129,23 +151,47 @@ Result<void> Storage::open_remote(const objstore::StoreUrl& url, std::string lab
   return {};
 }
 
+Result<void> Storage::open_nats_log(const std::string& url) {
+  const Result<NatsLogUrl> parsed = parse_nats_log_url(url);
+  if (!parsed) return std::unexpected(parsed.error());
+  auto access = NatsAccess::open(
+      {parts_.loop, parts_.workers, parts_.files, parts_.random, parts_.logger}, parsed->nats);
+  if (!access) return std::unexpected(access.error());
+  nats_ = std::make_unique<NatsLink>(std::move(*access));
+  auto log = std::make_unique<commitlog::NatsLog>(
+      commitlog::NatsLog::Parts{nats_->client, parts_.random, parts_.logger},
+      nats::OwnStream{.name = parsed->stream,
+                      .replicas = parsed->replicas,
+                      .read_only = access_ == Access::read_only});
+  nats_->log = log.get();
+  log_ = std::move(log);
+  return {};
+}
+
 rt::Task<Result<void>> Storage::start(MonoTime deadline) {
   if (remote_store_) WEIR_CO_TRY(co_await remote_store_->start(deadline, access_));
   if (remote_log_) WEIR_CO_TRY(co_await remote_log_->start(deadline, access_));
-  co_return Result<void>();
+  if (!nats_) co_return Result<void>();
+  WEIR_CO_TRY(co_await nats_->client.connect(deadline));
+  co_return co_await nats_->log->start(deadline);
 }
 
 rt::Task<void> Storage::cut() {
+  if (nats_) co_await nats_->client.stop();
   if (remote_log_) co_await remote_log_->cut();
   if (remote_store_) co_await remote_store_->cut();
 }
 
 rt::Task<void> Storage::stop() {
+  if (nats_) co_await nats_->client.stop();
   if (remote_log_) co_await remote_log_->stop();
   if (remote_store_) co_await remote_store_->stop();
 }
 
-Result<void> Storage::open_log(const objstore::StoreUrl& url, bool belongs_to_store) {
+Result<void> Storage::open_log(const objstore::StoreUrl& url,
+                               const std::optional<std::string>& given) {
+  const bool belongs_to_store = !given;
+  if (given && url.scheme == "nats") return open_nats_log(*given);
   if (url.scheme == "memory") {
     log_ = std::make_unique<commitlog::MemoryLog>();
     return {};
@@ -197,7 +243,7 @@ Result<std::unique_ptr<Storage>> Storage::open(Parts parts, const std::string& s
   if (!log) return with_context(log.error(), "--log");
   WEIR_TRY(check_lasting(*store, *log));
   WEIR_TRY(naming(storage->open_store(*store), "--store", store_url));
-  WEIR_TRY(naming(storage->open_log(*log, !log_url), log_url ? "--log" : "--store",
+  WEIR_TRY(naming(storage->open_log(*log, log_url), log_url ? "--log" : "--store",
                   log_url.value_or(store_url)));
   return storage;
 }
@@ -219,7 +265,7 @@ Result<std::unique_ptr<Storage>> Storage::open_existing(Parts parts, const std::
   found = is_there(parts.files, *log, "/log/0");
   if (!found) return with_context(found.error(), "--log");
   if (*found && log->scheme != "null")
-    WEIR_TRY(naming(storage->open_log(*log, !log_url), log_url ? "--log" : "--store",
+    WEIR_TRY(naming(storage->open_log(*log, log_url), log_url ? "--log" : "--store",
                     log_url.value_or(store_url)));
   return storage;
 }

@@ -3,7 +3,7 @@
 // Everything that the two need lives here, for one loop: the store of `--store`, the log of `--log`
 // (or, without it, the log that belongs to that store), and on a shared directory the lock files
 // that prove a broker's death. Remote stores (s3://, gs://) come with threads, credentials and
-// decorators of their own (app/remote_storage.h).
+// decorators of their own (app/remote_storage.h), and a log in JetStream with a client.
 #pragma once
 
 #include <memory>
@@ -46,6 +46,7 @@ class Storage {
     /// Records leave this much of a directory's disk free; disk_reserve.h has the default.
     std::optional<std::uint64_t> disk_reserve_bytes = std::nullopt;
   };
+  ~Storage();
   /// Blocks; makes no request to a remote store. Errors: invalid_argument (the URL), configuration
   /// (permissions, …), with what to do.
   static Result<std::unique_ptr<Storage>> open(Parts parts, const std::string& store_url,
@@ -75,7 +76,9 @@ class Storage {
   commitlog::CommitLog& maintenance_log() { return maintenance_log_ ? *maintenance_log_ : *log_; }
   /// Returns the lock files that prove a broker's death, or null if the log is not in a directory.
   engine::LockFileWitness* witness() { return witness_.get(); }
-  /// Returns the bucket that holds the log, or null if it is in a directory or in memory.
+  bool has_log_in_nats() const { return nats_ != nullptr; }
+  /// Returns the bucket that holds the log, or the store's if the log is in NATS. Returns null if
+  /// there is no such bucket.
   RemoteStorage* bucket_of_log() {
     if (remote_log_) return remote_log_.get();
     return witness_ ? nullptr : remote_store_.get();
@@ -85,11 +88,14 @@ class Storage {
   const std::vector<Disk>& disks() const { return disks_; }
 
  private:
-  explicit Storage(Parts parts) : parts_(parts) {}
+  struct NatsLink;
+  explicit Storage(Parts parts);
   Result<void> open_store(const objstore::StoreUrl& url);
   Result<void> open_remote(const objstore::StoreUrl& url, std::string label,
                            std::unique_ptr<RemoteStorage>& remote);
-  Result<void> open_log(const objstore::StoreUrl& url, bool belongs_to_store);
+  /// `given` is the text of --log.
+  Result<void> open_log(const objstore::StoreUrl& url, const std::optional<std::string>& given);
+  Result<void> open_nats_log(const std::string& url);
   void warn_if_unreliable(const objstore::FileUrl& url);
 
   Parts parts_;
@@ -102,6 +108,8 @@ class Storage {
   std::vector<Disk> disks_;
   /// Null where the log has no remote store of its own.
   std::unique_ptr<RemoteStorage> remote_log_;
+  /// Null where the log is not in NATS.
+  std::unique_ptr<NatsLink> nats_;
   std::unique_ptr<commitlog::CommitLog> log_;
   /// Null where requests have no classes.
   std::unique_ptr<commitlog::CommitLog> maintenance_log_;

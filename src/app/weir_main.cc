@@ -46,7 +46,7 @@ ProcessInputs process_inputs() {
   return inputs;
 }
 
-int fail_start(const char* who, const Error& error) {
+int fail_start(std::string_view who, const Error& error) {
   std::string text = std::string(who) + ": " + error.message + "\n";
   std::fwrite(text.data(), 1, text.size(), stderr);
   bool usage = error.is(ErrorCode::invalid_argument);
@@ -67,16 +67,17 @@ int print(const Invocation& invocation) {
 }
 
 int serve(const cli::Settings& settings, const ProcessInputs& inputs) {
+  const std::string who = "weir " + std::string(settings.command().path);
   Result<BrokerOptions> options = broker_options(settings);
-  if (!options) return fail_start("weir broker", options.error());
+  if (!options) return fail_start(who, options.error());
   Result<cli::Environment> environment = whole_environment(inputs);
-  if (!environment) return fail_start("weir broker", environment.error());
+  if (!environment) return fail_start(who, environment.error());
   rt::asio::AsioLoop loop;
   StderrLogger log(loop, options->log_level);
   if (Result<void> settled = settle_zone(loop, *options, log); !settled)
-    return fail_start("weir broker", settled.error());
+    return fail_start(who, settled.error());
   Result<int> status = run_broker(loop, {*options, std::string(version()), *environment}, log);
-  return status ? *status : fail_start("weir broker", status.error());
+  return status ? *status : fail_start(who, status.error());
 }
 
 int look_into_bucket(const Invocation& invocation, const ProcessInputs& inputs) {

@@ -80,6 +80,13 @@ std::string mask_secrets(std::string_view text) {
   if (scheme == std::string_view::npos) return std::string(text);
   std::string out(text.substr(0, scheme + 3));
   std::string_view rest = text.substr(scheme + 3);
+  // For NATS a name alone is a token, and each URL of a list may have a password of its own.
+  if (const std::string kind = lower_case(out); kind == "nats://" || kind == "tls://") {
+    if (const std::size_t at = rest.rfind('@'); at != std::string_view::npos) {
+      out.append(kMask).append("@");
+      rest.remove_prefix(at + 1);
+    }
+  }
   std::size_t authority_end = rest.find_first_of("/?#");
   std::string_view authority = rest.substr(0, authority_end);
   if (std::size_t at = authority.rfind('@'); at != std::string_view::npos) {
