@@ -221,15 +221,18 @@ rt::Task<Result<void>> Discovery::survey(MonoTime deadline) {
       by_topic[name->topic].streams.emplace(name->partition, std::move(stream));
 
   std::vector<Look> looks;
+  looks.reserve(by_topic.size());
   for (auto& [topic, look] : by_topic) {
     look.topic = topic;
-    // A list comes in pages, so only the server's word on the stream itself removes a topic.
-    if (plan_for(look.known, look.streams).step == Plan::Step::remove)
-      suspects_.insert(topic);
-    else
-      looks.push_back(std::move(look));
+    looks.push_back(std::move(look));
   }
   note_oddities(looks);
+  // A list comes in pages, so only the server's word on the stream itself removes a topic.
+  std::erase_if(looks, [&](const Look& look) {
+    const bool seems_gone = plan_for(look.known, look.streams).step == Plan::Step::remove;
+    if (seems_gone) suspects_.insert(look.topic);
+    return seems_gone;
+  });
   const auto changed = co_await follow(std::move(looks), deadline);
   if (!changed) {
     unbounded_.clear();
