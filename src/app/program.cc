@@ -66,10 +66,12 @@ bool is_service_link(std::string_view name) {
 Program::Program()
     : commands_(cli::cluster_commands()),
       bucket_commands_(cli::bucket_commands()),
-      perf_commands_(cli::perf_commands()) {
+      perf_commands_(cli::perf_commands()),
+      pair_commands_(cli::pair_commands()) {
   specs_.push_back(&broker_command());
   specs_.push_back(&gateway_command());
   for (const cli::Command& command : commands_) specs_.push_back(&command.spec);
+  for (const cli::PairCommand& command : pair_commands_) specs_.push_back(&command.spec);
   for (const cli::PerfCommand& command : perf_commands_) specs_.push_back(&command.spec);
   for (const cli::BucketCommand& command : bucket_commands_) specs_.push_back(&command.spec);
   specs_.push_back(&cli::cost_command());
@@ -202,6 +204,11 @@ Invocation Program::parse_command(const cli::CommandSpec& spec, std::span<const 
     if (&command.spec != &spec) continue;
     invocation.kind = Invocation::Kind::perf;
     invocation.perf_command = &command;
+  }
+  for (const cli::PairCommand& command : pair_commands_) {
+    if (&command.spec != &spec) continue;
+    invocation.kind = Invocation::Kind::pair;
+    invocation.pair_command = &command;
   }
   return invocation;
 }

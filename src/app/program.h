@@ -8,6 +8,7 @@
 #include "app/load_settings.h"
 #include "cli/bucket_session.h"
 #include "cli/console.h"
+#include "cli/pair_commands.h"
 #include "cli/perf_commands.h"
 #include "cli/session.h"
 
@@ -21,6 +22,7 @@ struct Invocation {
     cluster,  // run `command` with `settings` and `names`
     bucket,   // run `bucket_command` with `settings` and `names`
     perf,     // run `perf_command` with `settings` and `names`
+    pair,     // run `pair_command` with `settings` and `names`
     cost,     // run `weir cost` with `settings`
     user,     // run `weir user create --store` with `settings` and `names`
   };
@@ -33,6 +35,7 @@ struct Invocation {
   const cli::Command* command = nullptr;
   const cli::BucketCommand* bucket_command = nullptr;
   const cli::PerfCommand* perf_command = nullptr;
+  const cli::PairCommand* pair_command = nullptr;
   std::optional<cli::Settings> settings;
   std::vector<std::string> names;
 };
@@ -61,6 +64,7 @@ class Program {
   std::vector<cli::Command> commands_;
   std::vector<cli::BucketCommand> bucket_commands_;
   std::vector<cli::PerfCommand> perf_commands_;
+  std::vector<cli::PairCommand> pair_commands_;
   /// Lists all commands, the broker first, for help and completion.
   std::vector<const cli::CommandSpec*> specs_;
 };

@@ -20,11 +20,20 @@ namespace {
 
 constexpr std::size_t kResolverThreads = 2;
 
-/// What both kinds of commands are, to this file.
+/// A cluster, and the network with TLS that it may need.
+struct Reach {
+  std::optional<rt::tls::ClientNetwork> with_tls;
+  rt::Network* network = nullptr;
+  std::optional<client::Cluster> cluster;
+};
+
+/// What all kinds of commands are, to this file. A command with two clusters is handed its target,
+/// and any other its only cluster.
 struct Invoked {
   const cli::CommandSpec& spec;
   bool drains = false;
-  std::function<rt::Task<cli::ExitStatus>(cli::Session&, rt::Network&)> run;
+  std::function<rt::Task<cli::ExitStatus>(cli::Session&, Reach&)> run;
+  bool is_pair = false;
 };
 
 struct Running {
@@ -35,8 +44,8 @@ struct Running {
   rt::Network& network;
   Terminal& terminal;
   rt::asio::SystemSignals& signals;
-  /// There is no cluster while a password is asked for.
-  client::Cluster* cluster = nullptr;
+  /// There are no clusters while a password is asked for.
+  std::vector<client::Cluster*> clusters = {};
 
   void note(const std::string& sentence) const {
     terminal.err("weir " + std::string(command.spec.path) + ": " + cli::printable(sentence) + "\n");
@@ -54,9 +63,10 @@ rt::Task<void> watch_signals(Running& running) {
   bool drains = running.command.drains;
   while (co_await running.signals.wait() != 0) {
     running.terminal.interrupt();
-    if (!running.cluster) continue;
-    if (running.cluster->is_shut()) std::_Exit(static_cast<int>(cli::ExitStatus::failed));
-    if (!drains) running.cluster->shut();
+    if (running.clusters.empty()) continue;
+    if (running.clusters.front()->is_shut()) std::_Exit(static_cast<int>(cli::ExitStatus::failed));
+    for (client::Cluster* cluster : running.clusters)
+      if (!drains) cluster->shut();
     drains = false;
   }
 }
@@ -74,33 +84,47 @@ rt::Task<Result<void>> complete_password(Terminal& terminal, client::Credentials
                      "; give --user with --password-file or WEIR_PASSWORD");
 }
 
-rt::Task<cli::ExitStatus> run_in_session(Running& running) {
-  Result<cli::ClientSettings> client = cli::client_settings(running.settings, read_small_file);
-  if (!client) co_return running.refuse(client.error());
+/// Nothing is connected yet, so a cluster that is not used need not be closed.
+rt::Task<Result<void>> prepare(Running& running, const cli::Settings& settings, rt::Random& random,
+                               Reach& reach) {
+  Result<cli::ClientSettings> client = cli::client_settings(settings, read_small_file);
+  if (!client) co_return std::unexpected(client.error());
   for (const std::string& sentence : client->notes) running.note(sentence);
-  std::optional<rt::tls::ClientNetwork> with_tls;
+  reach.network = &running.network;
   if (client->tls) {
     auto context = rt::tls::Context::for_client(client->tls->material, client->tls->rules);
-    if (!context) co_return running.refuse(context.error());
-    with_tls.emplace(running.network, std::move(*context));
+    if (!context) co_return std::unexpected(context.error());
+    reach.network = &reach.with_tls.emplace(running.network, std::move(*context));
   }
-  if (auto& credentials = client->cluster.credentials) {
-    const Result<void> complete = co_await complete_password(running.terminal, *credentials);
-    if (!complete) co_return running.refuse(complete.error());
-  }
-  rt::Network& network = with_tls ? *with_tls : running.network;
+  if (auto& credentials = client->cluster.credentials)
+    WEIR_CO_TRY(co_await complete_password(running.terminal, *credentials));
+  reach.cluster.emplace(running.loop, *reach.network, random, std::move(client->cluster));
+  co_return Result<void>();
+}
+
+rt::Task<cli::ExitStatus> run_in_session(Running& running) {
   rt::asio::SystemRandom random;
-  client::Cluster cluster(running.loop, network, random, std::move(client->cluster));
+  const bool is_pair = running.command.is_pair;
+  std::vector<Reach> reaches(is_pair ? 2 : 1);
+  for (std::size_t i = 0; i < reaches.size(); ++i) {
+    const cli::PairSide side = i == 0 ? cli::PairSide::source : cli::PairSide::target;
+    const cli::Settings settings =
+        is_pair ? cli::side_settings(running.settings, side, running.names[i]) : running.settings;
+    Result<void> prepared = co_await prepare(running, settings, random, reaches[i]);
+    if (prepared) continue;
+    if (is_pair) prepared.error().message = cli::for_side(prepared.error().message, side);
+    co_return running.refuse(prepared.error());
+  }
   cli::Session session{.settings = running.settings,
                        .names = running.names,
                        .console = running.terminal,
-                       .cluster = cluster,
+                       .cluster = *reaches.front().cluster,
                        .random = random,
                        .read_file = read_small_file};
-  running.cluster = &cluster;
-  const cli::ExitStatus status = co_await running.command.run(session, network);
-  running.cluster = nullptr;
-  co_await cluster.close();
+  for (Reach& reach : reaches) running.clusters.push_back(&*reach.cluster);
+  const cli::ExitStatus status = co_await running.command.run(session, reaches.back());
+  running.clusters.clear();
+  for (Reach& reach : reaches) co_await reach.cluster->close();
   co_return status;
 }
 
@@ -129,13 +153,24 @@ cli::ExitStatus run_invoked(const Invoked& command, const cli::Settings& setting
 
 cli::ExitStatus run_command(const cli::Command& command, const cli::Settings& settings,
                             const std::vector<std::string>& names) {
-  auto run = [&command](cli::Session& session, rt::Network&) { return command.run(session); };
+  auto run = [&command](cli::Session& session, Reach&) { return command.run(session); };
   return run_invoked({command.spec, command.drains, run}, settings, names);
 }
 
 cli::ExitStatus run_perf_command(const cli::PerfCommand& command, const cli::Settings& settings,
                                  const std::vector<std::string>& names) {
-  return run_invoked({command.spec, false, command.run}, settings, names);
+  auto run = [&command](cli::Session& session, Reach& reach) {
+    return command.run(session, *reach.network);
+  };
+  return run_invoked({command.spec, false, run}, settings, names);
+}
+
+cli::ExitStatus run_pair_command(const cli::PairCommand& command, const cli::Settings& settings,
+                                 const std::vector<std::string>& names) {
+  auto run = [&command](cli::Session& session, Reach& target) {
+    return command.run(session, *target.cluster);
+  };
+  return run_invoked({command.spec, command.drains, run, true}, settings, names);
 }
 
 }  // namespace weir::app

@@ -126,6 +126,9 @@ int main(int argc, char** argv) {
     case Invocation::Kind::perf:
       return static_cast<int>(weir::app::run_perf_command(*invocation.perf_command,
                                                           *invocation.settings, invocation.names));
+    case Invocation::Kind::pair:
+      return static_cast<int>(weir::app::run_pair_command(*invocation.pair_command,
+                                                          *invocation.settings, invocation.names));
     case Invocation::Kind::bucket: return weir::app::look_into_bucket(invocation, inputs);
     case Invocation::Kind::user: return weir::app::put_user_into_store(invocation, inputs);
     case Invocation::Kind::cost:

@@ -12,6 +12,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -68,6 +69,8 @@ class TestBroker {
   std::size_t connections = 0;
   /// Answers to ApiVersions are "unsupported version" above this.
   std::int16_t api_versions_max = 4;
+  /// ApiVersions leaves out the APIs with these keys.
+  std::set<std::int16_t> lacks = {wire::DescribeLogDirsRequest::kApiKey};
 
  private:
   struct Call {
@@ -179,7 +182,7 @@ class TestBroker {
       return encode_answer(call, response, 0);
     }
     for (const wire::ApiInfo& api : wire::api_table())
-      if (api.key != wire::DescribeLogDirsRequest::kApiKey)
+      if (!lacks.contains(api.key))
         response.api_keys.push_back({api.key, api.version_min, api.version_max});
     transactions.announce(response);
     return encode_answer(call, response, call.version());
@@ -204,6 +207,7 @@ class TestBroker {
         continue;
       }
       item.topic_id = found->second.id;
+      item.error_code = found->second.metadata_error;
       for (std::size_t i = 0; i < found->second.partitions.size(); ++i)
         item.partitions.push_back({.partition_index = narrow<std::int32_t>(i),
                                    .leader_id = leader,
@@ -272,21 +276,10 @@ class TestBroker {
         auto& result = item.partitions.emplace_back();
         result.partition_index = asked.partition;
         Partition* partition = find(topic.topic, asked.partition);
-        if (!partition || asked.fetch_offset > partition->end) {
-          result.error_code = partition ? wire::code(KafkaError::offset_out_of_range)
-                                        : wire::code(KafkaError::unknown_topic_or_partition);
-          continue;
-        }
-        result.high_watermark = partition->end;
-        result.records.emplace();
-        for (const SharedBytes& batch : partition->batches) {
-          auto view = record::BatchView::front_of(batch.view());
-          if (view->last_offset().value < asked.fetch_offset) continue;
-          if (!result.records->empty() && result.records->size() + batch.size() >
-                                              narrow<std::size_t>(asked.partition_max_bytes))
-            break;
-          result.records->append(batch);
-        }
+        if (partition)
+          partition->read(asked, result);
+        else
+          result.error_code = wire::code(KafkaError::unknown_topic_or_partition);
       }
     }
     return response;
@@ -304,9 +297,9 @@ class TestBroker {
         if (!partition)
           result.error_code = wire::code(KafkaError::unknown_topic_or_partition);
         else if (asked.timestamp == -1)
-          result.offset = partition->end;
+          result.offset = request.isolation_level == 1 ? partition->stable_end() : partition->end;
         else if (asked.timestamp == -2)
-          result.offset = 0;
+          result.offset = partition->start;
         else
           result.offset = partition->first_at(asked.timestamp);
       }

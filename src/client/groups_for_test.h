@@ -19,6 +19,7 @@ struct TestGroup {
   std::map<std::string, SharedBytes> subscriptions;
   std::map<std::string, SharedBytes> assignments;
   std::map<TopicPartition, std::int64_t> offsets;
+  std::map<TopicPartition, std::optional<std::string>> metadata;
 };
 
 class TestGroups {
@@ -104,9 +105,10 @@ class TestGroups {
       out.name = topic.name;
       for (const auto& asked : topic.partitions) {
         out.partitions.push_back({.partition_index = asked.partition_index, .error_code = code});
-        if (code == 0)
-          group.offsets[{topic.name, PartitionIndex(asked.partition_index)}] =
-              asked.committed_offset;
+        if (code != 0) continue;
+        const TopicPartition at{topic.name, PartitionIndex(asked.partition_index)};
+        group.offsets[at] = asked.committed_offset;
+        group.metadata[at] = asked.committed_metadata;
       }
     }
     return response;
@@ -118,8 +120,9 @@ class TestGroups {
     for (const auto& [at, offset] : all[request.group_id].offsets) {
       auto& topic = response.topics.emplace_back();
       topic.name = at.topic;
-      topic.partitions.push_back(
-          {.partition_index = at.partition.value, .committed_offset = offset});
+      topic.partitions.push_back({.partition_index = at.partition.value,
+                                  .committed_offset = offset,
+                                  .metadata = all[request.group_id].metadata[at]});
     }
     return response;
   }
