@@ -79,7 +79,8 @@ rt::Task<Result<Streams>> StreamRequests::look(std::string topic, std::int32_t k
 }
 
 rt::Task<Error> StreamRequests::explain(Error error, nats::StreamConfig config, MonoTime deadline) {
-  error.message = "JetStream refused the stream " + config.name + ": " + error.message;
+  if (!error.message.contains(config.name))
+    error.message = "stream " + config.name + ": " + error.message;
   if (!error.is(ErrorCode::out_of_space)) co_return error;
   if (config.max_bytes > 0)
     error.message += "; each partition reserves its retention.bytes, here " +
