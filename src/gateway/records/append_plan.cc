@@ -139,6 +139,11 @@ class Planner {
       waiting.give_up = rules_.now + kBehindOtherWait;
       return Choice::keep;
     }
+    if (!partition_.stays(info.producer, expected, rules_.now)) {
+      waiting.batch.fail(
+          {ErrorCode::unavailable, "an earlier batch of the producer is not seen yet"});
+      return Choice::answered;
+    }
     const ProducerId forgotten =
         std::max(partition_.fold.producers.forgotten_id_max, partition_.resume_id_max);
     if (refusal == api::Refusal::unknown_producer && info.producer <= forgotten &&

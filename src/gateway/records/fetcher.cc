@@ -13,18 +13,9 @@ constexpr Duration kWatchedAfter = 2s;
 constexpr Duration kLookWaitMax = 1s;
 /// A fetch that has enough goes to the streams at most this often for more.
 constexpr int kRoundsMax = 4;
-constexpr std::size_t kDoubtedOffsetsMax = 256;
 
 bool is_in_range(const Partition& partition, Offset offset) {
   return offset >= partition.fold.first_offset() && offset <= partition.fold.next_offset();
-}
-
-/// A leader that is cut off shows an old end, so an offset beyond it is wrong only if it stays so.
-bool stays_beyond(Partition& partition, Offset offset, MonoTime now) {
-  if (partition.facts.replicas <= 1) return true;
-  if (partition.beyond.size() >= kDoubtedOffsetsMax && !partition.beyond.contains(offset))
-    partition.beyond.clear();
-  return partition.beyond[offset].is_settled(partition.facts.replicas, now);
 }
 
 }  // namespace
@@ -148,7 +139,7 @@ rt::Task<void> Fetcher::prepare(Item& item, MonoTime deadline) {
     if (!looked)
       item.answer.failure = for_clients(looked.error());
     else if (offset > partition.fold.next_offset() &&
-             stays_beyond(partition, offset, context_.loop.now()))
+             partition.stays_beyond(offset, context_.loop.now()))
       item.answer.refusal = api::Refusal::offset_out_of_range;
   }
   item.loading = partition.loading;

@@ -39,6 +39,8 @@ inline constexpr std::size_t kPartitionsAtOnceMax = 64;
 
 /// A leader that is cut off from its replicas notices it, and stops answering, within this time.
 inline constexpr Duration kCutOffLeaderMax = 15s;
+/// A partition keeps track of this many refusals that wait for that time to pass.
+inline constexpr std::size_t kDoubtedRefusalsMax = 1'024;
 /// A request that no client's deadline bounds may take this long.
 inline constexpr Duration kRequestMax = 5s;
 

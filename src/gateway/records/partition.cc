@@ -1,5 +1,7 @@
 #include "gateway/records/partition.h"
 
+#include <algorithm>
+
 namespace weir::gateway {
 
 api::PartitionInfo Partition::info() const {
@@ -10,6 +12,15 @@ api::PartitionInfo Partition::info() const {
           .last_stable = end,
           .bytes = start < end ? facts.bytes : 0,
           .max_timestamp_ms = fold.max_timestamp_ms};
+}
+
+bool Partition::stays(ProducerId producer, std::int64_t expected, MonoTime now) {
+  if (facts.replicas <= 1) return true;
+  const std::pair key(producer, expected);
+  if (refusals.size() >= kDoubtedRefusalsMax && !refusals.contains(key))
+    refusals.erase(std::ranges::min_element(refusals, {},
+                                            [](const auto& item) { return item.second.last(); }));
+  return refusals[key].is_settled(facts.replicas, now);
 }
 
 void Partition::tell_readers() {

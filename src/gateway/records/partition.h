@@ -53,6 +53,7 @@ class Doubt {
     last_ = now;
     return replicas <= 1 || now - *since_ >= kCutOffLeaderMax;
   }
+  MonoTime last() const { return last_; }
   void clear() { since_.reset(); }
 
  private:
@@ -95,6 +96,12 @@ struct Partition : std::enable_shared_from_this<Partition> {
   }
   /// Whether consumers are reading here, so that news should be read at once.
   bool is_watched(MonoTime now) const { return !parked.empty() || now < watched_until; }
+  /// A leader that is cut off shows an old end, so a refusal that rests on the end is believed only
+  /// if it stays so. These are called after a look, and tell whether it may be said by now.
+  bool stays_beyond(Offset offset, MonoTime now) {
+    return stays(ProducerId(-1), offset.value, now);
+  }
+  bool stays(ProducerId producer, std::int64_t expected, MonoTime now);
   /// Wakes the parked fetches.
   void tell_readers();
 
@@ -134,6 +141,7 @@ struct Partition : std::enable_shared_from_this<Partition> {
   Offset floor_after_rollback{0};
   Doubt shorter;
   Doubt absent;
+  std::map<std::pair<ProducerId, std::int64_t>, Doubt> refusals;
 
   // --- for notes ---
   /// The fold is stored, or goes on from one that is. Nothing is appended before that.
@@ -170,8 +178,6 @@ struct Partition : std::enable_shared_from_this<Partition> {
   // --- for readers ---
   std::list<rt::Event*> parked;
   MonoTime watched_until = MonoTime::min();
-  /// Offsets beyond the end that consumers have asked for.
-  std::map<Offset, Doubt> beyond;
   rt::Turn load_turn;
   /// Without batches, this many messages are asked for at once.
   std::size_t width = kReadMessagesMax;

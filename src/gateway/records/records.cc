@@ -102,7 +102,11 @@ rt::Task<void> Records::Inner::delete_records(api::DeleteRecordsItem item,
   const PartitionFold& fold = partition->fold;
   const Offset before = item.before.value == -1 ? fold.next_offset() : item.before;
   if (before.value < 0 || before > fold.next_offset()) {
-    outcome.refusal = api::Refusal::offset_out_of_range;
+    if (before.value < 0 || partition->stays_beyond(before, context.loop.now()))
+      outcome.refusal = api::Refusal::offset_out_of_range;
+    else
+      outcome.failure =
+          Error{ErrorCode::unavailable, "the partition does not seem to reach that offset"};
     co_return;
   }
   const Offset start = std::min(before, fold.place.end);

@@ -202,18 +202,23 @@ TEST_P(RecordsTest, a_parked_fetch_is_woken_with_and_without_an_announcement) {
   EXPECT_EQ(got.refusal, Refusal::unknown_topic);
 }
 
-TEST_P(RecordsTest, a_leader_that_is_cut_off_makes_no_offset_wrong) {
+TEST_P(RecordsTest, a_leader_that_is_cut_off_causes_no_refusal) {
   make_stream({.replicas = 3});
   Gateway &a = start(), &b = start();
   a.produce({});
   model.cut_off_leader(kStream, 10s);
-  a.produce({});
+  a.produce({.producer = 1'000, .sequence = 0});
+  EXPECT_EQ(b.produce({.producer = 1'000, .sequence = 1}).refusal, Refusal::none);
+  EXPECT_EQ(b.produce({.producer = 1'001, .sequence = 1}).refusal, Refusal::none);
+  EXPECT_EQ(b.delete_before(2).refusal, Refusal::none);
   EXPECT_EQ(b.fetch(2).refusal, Refusal::none);
   EXPECT_EQ(b.fetch(9).refusal, Refusal::none);
   EXPECT_EQ(a.info().end, Offset(2));
   nats.world.run_for(kCutOffLeaderMax);
   EXPECT_EQ(b.fetch(2).refusal, Refusal::none);
   EXPECT_EQ(b.fetch(9).refusal, Refusal::offset_out_of_range);
+  EXPECT_EQ(b.produce({.producer = 1'000, .sequence = 1}).base_offset, Offset(2));
+  EXPECT_EQ(b.produce({.producer = 1'001, .sequence = 1}).refusal, Refusal::unknown_producer);
 }
 
 TEST_P(RecordsTest, the_next_gateway_pays_the_copies_that_a_dead_one_owed) {
