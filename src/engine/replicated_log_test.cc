@@ -53,7 +53,7 @@ TEST_F(ReplicatedLogTest, a_barrier_does_not_pass_on_the_word_of_a_replica_that_
 
 TEST_F(ReplicatedLogTest, barriers_share_entries_and_need_none_with_one_replica) {
   SteeredBroker& a = replicated(quick_options("a"));
-  EXPECT_EQ(entries_for_barriers(a, 20), 2u) << "the first begins at once, the rest share one";
+  EXPECT_EQ(entries_for_barriers(a, 20), 1u);
   a.log.replicated = false;
   EXPECT_EQ(entries_for_barriers(a, 20), 0u);
 }

@@ -28,8 +28,15 @@ bool is_refusal(const Error& error) {
          error.is(ErrorCode::invalid_argument);
 }
 
-bool has_one_subject(const nats::StreamConfig& config) {
-  return config.subjects.size() == 1 && nats::check_subject(config.subjects.front());
+Result<void> check_subjects(const nats::StreamConfig& config) {
+  if (config.subjects.size() == 1) {
+    std::string_view subject = config.subjects.front();
+    if (subject.ends_with(".*")) subject.remove_suffix(2);
+    if (nats::check_subject(subject)) return {};
+  }
+  return fail(
+      ErrorCode::configuration,
+      "the stream " + config.name + " must have one subject, such as " + config.name + ".*");
 }
 
 }  // namespace
@@ -86,16 +93,15 @@ rt::Task<Result<void>> NatsLog::start(MonoTime deadline) {
 rt::Task<Result<nats::StreamState>> NatsLog::look() {
   WEIR_CO_TRY(present_);
   WEIR_CO_TRY(nats::check_stream_name(stream_.name));
-  const bool first = subject_.empty();
+  const bool first = filter_.empty();
   const MonoTime begun = parts_.client.loop().now();
-  Result<nats::StreamInfo> info;
-  if (first && !stream_.read_only) {
-    const std::string subject = stream_.name + "." + parts_.random.id128<Nonce>().hex();
-    info = co_await nats::find_or_create(jetstream_, nats::config_of(stream_, subject), deadline());
-  } else {
-    info = co_await jetstream_.stream_info(stream_.name, deadline());
-  }
-  if (!info && first && info.error().is(ErrorCode::not_found))
+  // All brokers ask for the same configuration: old servers mix up racing creates that differ.
+  if (first && !stream_.read_only)
+    WEIR_CO_TRY(co_await nats::find_or_create(
+        jetstream_, nats::config_of(stream_, stream_.name + ".*"), deadline()));
+  Result<nats::StreamInfo> info =
+      co_await jetstream_.stream_subjects(stream_.name, ">", deadline());
+  if (!info && first && stream_.read_only && info.error().is(ErrorCode::not_found))
     co_return fail(ErrorCode::not_found, "there is no stream " + stream_.name);
   if (!info) co_return std::unexpected(failure(std::move(info).error()));
   WEIR_CO_TRY(adopt(*info));
@@ -106,7 +112,7 @@ rt::Task<Result<nats::StreamState>> NatsLog::look() {
 
 rt::Task<Result<void>> NatsLog::look_if_due() {
   WEIR_CO_TRY(present_);
-  if (subject_.empty() || parts_.client.loop().now() - looked_ >= kLookInterval ||
+  if (filter_.empty() || parts_.client.loop().now() - looked_ >= kLookInterval ||
       parts_.client.counts().connections != looked_on_connection_)
     WEIR_CO_TRY(co_await look());
   co_return Result<void>{};
@@ -114,24 +120,18 @@ rt::Task<Result<void>> NatsLog::look_if_due() {
 
 Result<void> NatsLog::adopt(const nats::StreamInfo& info) {
   const nats::StreamConfig& config = info.config;
-  if (settled_ && std::ranges::find(config.subjects, subject_) == config.subjects.end())
-    present_ = fail(ErrorCode::not_found,
-                    "the stream " + stream_.name + " was made anew, or its subject was changed");
+  if (!subject_.empty() && !info.subjects.empty() && !info.subjects.contains(subject_))
+    present_ = fail(ErrorCode::not_found, "the stream " + stream_.name + " holds another log now");
   WEIR_TRY(present_);
-  const Result<void> one_subject =
-      has_one_subject(config)
-          ? Result<void>()
-          : fail(ErrorCode::configuration, "the stream " + stream_.name +
-                                               " must have exactly one subject, without wildcards");
-  if (!settled_) {
-    WEIR_TRY(one_subject);
-    if (subject_.empty() && !stream_.read_only) WEIR_TRY(set_entry_limit(config));
-    // When several brokers create the stream at once, an old server may keep the last subject.
-    subject_ = config.subjects.front();
-    settled_ = info.state.last > 0;
+  const Result<void> subjects = check_subjects(config);
+  if (filter_.empty()) {
+    WEIR_TRY(subjects);
+    if (!stream_.read_only) WEIR_TRY(set_entry_limit(config));
+    filter_ = config.subjects.front();
   }
-  safe_ = one_subject ? nats::check_keeps_messages(config, nats::config_of(stream_, subject_))
-                      : one_subject;
+  if (subject_.empty() && !info.subjects.empty()) subject_ = info.subjects.begin()->first;
+  safe_ =
+      subjects ? nats::check_keeps_messages(config, nats::config_of(stream_, filter_)) : subjects;
   replicas_ = std::max({replicas_, config.replicas, 1});
   if (info.state.first > 0) floor_ = std::max(floor_, Position(info.state.first - 1));
   return {};
@@ -154,6 +154,11 @@ Result<void> NatsLog::set_entry_limit(const nats::StreamConfig& config) {
 
 // --- entries ---
 
+std::string NatsLog::fresh_subject() const {
+  if (!filter_.ends_with(".*")) return filter_;
+  return filter_.substr(0, filter_.size() - 1) + parts_.random.id128<Nonce>().hex();
+}
+
 rt::Task<Result<CreateOutcome>> NatsLog::create(Position at, BytesChain entry) {
   if (stream_.read_only) co_return fail(ErrorCode::configuration, describe() + " is read-only");
   WEIR_CO_TRY(co_await look_if_due());
@@ -162,8 +167,13 @@ rt::Task<Result<CreateOutcome>> NatsLog::create(Position at, BytesChain entry) {
     co_return fail(ErrorCode::too_large,
                    "an entry of " + std::to_string(entry.size()) + " bytes exceeds the " +
                        std::to_string(entry_bytes_max_) + " of " + describe());
+  if (subject_.empty() && at.value > 0) {
+    WEIR_CO_TRY(co_await look());
+    if (subject_.empty()) co_return fail(ErrorCode::precondition, describe() + " has no entries");
+  }
+  const std::string subject = subject_.empty() ? fresh_subject() : subject_;
   const MonoTime until = deadline(entry.size());
-  nats::Outgoing message{.subject = subject_, .body = std::move(entry)};
+  nats::Outgoing message{.subject = subject, .body = std::move(entry)};
   const auto answer =
       co_await jetstream_.publish(std::move(message), {.last_sequence = at.value}, until);
   if (!answer && is_refusal(answer.error())) co_return std::unexpected(answer.error());
@@ -175,7 +185,7 @@ rt::Task<Result<CreateOutcome>> NatsLog::create(Position at, BytesChain entry) {
     co_return fail(ErrorCode::unavailable, "the stream " + stream_.name + " has no leader");
   }
   if (answer->kind == stored) {
-    settled_ = true;
+    subject_ = subject;
     co_return answer->sequence == at.value + 1 ? CreateOutcome::won : CreateOutcome::unknown;
   }
   if (answer->last_sequence && *answer->last_sequence < at.value)
@@ -208,8 +218,8 @@ rt::Task<Result<std::optional<SharedBytes>>> NatsLog::read(Position at) {
   if (!found) co_return std::unexpected(failure(std::move(found).error()));
   if (!*found) co_return std::nullopt;
   nats::StoredMessage& message = **found;
+  if (subject_.empty()) subject_ = message.subject;
   if (message.subject != subject_ || message.sequence != at.value + 1) WEIR_CO_TRY(co_await look());
-  settled_ = true;
   if (message.sequence == at.value + 1) co_return std::move(message.body);
   if (at < floor_) co_return below_floor(at);
   // The look may have reached a leader that does not know of the purge.

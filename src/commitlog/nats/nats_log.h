@@ -1,10 +1,9 @@
 // NatsLog: the commit log in a JetStream stream (docs/formats/nats-streams.md).
 //
 // Position n is the message with sequence n + 1, and a create is a publish that names the last
-// sequence. Sequences never come back, so the log guards its floor. The stream's one subject ends
-// in a random word: a stream that is made anew under the same name takes no publish of ours, and
-// only that sight proves that the log is gone. A stream that is merely missing is `unavailable`,
-// because servers that are starting say the same.
+// sequence. Sequences never come back, so the log guards its floor. All messages have the subject
+// of the first, which ends in a random word, and only the sight of another proves that the log is
+// gone. A stream that is merely missing is `unavailable`, because servers that start say the same.
 //
 // With several replicas, a leader that is cut off answers reads until it notices. So an absence is
 // a proof only as long as the stream has never been seen with more than one.
@@ -53,6 +52,7 @@ class NatsLog final : public CommitLog {
   rt::Task<Result<void>> look_if_due();
   Result<void> adopt(const nats::StreamInfo& info);
   Result<void> set_entry_limit(const nats::StreamConfig& config);
+  std::string fresh_subject() const;
   rt::Task<Result<CreateOutcome>> await_winner(Position at);
   Error failure(Error error) const;
   std::unexpected<Error> below_floor(Position at) const;
@@ -61,10 +61,10 @@ class NatsLog final : public CommitLog {
   Parts parts_;
   nats::OwnStream stream_;
   nats::JetStream jetstream_;
-  /// The subject is empty until the stream has been found.
+  /// The stream takes these subjects. The filter is empty until the stream has been found.
+  std::string filter_;
+  /// The subject is empty until an entry has been seen.
   std::string subject_;
-  /// The stream has been seen with an entry, so another subject means another log.
-  bool settled_ = false;
   /// The most replicas, and the highest floor, that have been seen.
   std::int32_t replicas_ = 0;
   Position floor_;

@@ -110,8 +110,9 @@ INSTANTIATE_TEST_SUITE_P(Versions, NatsLogTest, testing::Values(kOldServer, kNew
 TEST_P(NatsLogTest, an_entry_is_the_whole_body_of_the_message_after_its_position) {
   ASSERT_EQ(create(filled(1), 1, "second"), CreateOutcome::won);
   const nats::sim::Stream& stream = *model_.stream("weir-log");
-  EXPECT_THAT(stream.config.subjects,
-              ElementsAre(testing::MatchesRegex("weir-log\\.[0-9a-f]{32}")));
+  EXPECT_THAT(stream.config.subjects, ElementsAre("weir-log.*"));
+  EXPECT_THAT(stream.messages.at(1).subject, testing::MatchesRegex("weir-log\\.[0-9a-f]{32}"));
+  EXPECT_EQ(stream.messages.at(2).subject, stream.messages.at(1).subject);
   EXPECT_TRUE(stream.config.deny_delete);
   EXPECT_EQ(as_text(stream.messages.at(2).body.view()), "second");
 }
@@ -187,10 +188,11 @@ TEST_P(NatsLogTest, a_stream_that_was_made_anew_takes_no_entry_even_at_the_same_
   NatsLog& reader = filled(0);
   model_.delete_stream("weir-log");
   filled(2);
+  EXPECT_EQ(read(reader, 1), "not_found");
+  on_.fixture.world.run_for(5s);
   EXPECT_EQ(create_error(writer, 2).code, ErrorCode::not_found);
   EXPECT_EQ(model_.stream("weir-log")->last, 2u);
   EXPECT_EQ(read(writer, 2), "not_found");
-  EXPECT_EQ(read(reader, 1), "not_found");
 }
 
 TEST_P(NatsLogTest, a_create_behind_a_rolled_back_tail_is_refused) {

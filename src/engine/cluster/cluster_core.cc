@@ -256,6 +256,7 @@ rt::Task<api::Outcome> ClusterCore::expire_broker(NodeId node, MonoTime deadline
 
 /// Causes are named before their effects: a full disk also fails the writes of the log.
 std::string ClusterCore::commit_trouble() const {
+  if (follower_.vanished() && !parts_.log.absence_is_proof()) return follower_.trouble();
   for (const std::string& why :
        {data_->space_trouble(), proposer_.trouble(), data_->write_trouble(), follower_.trouble()})
     if (!why.empty()) return why;

@@ -28,6 +28,9 @@ constexpr Duration kAbandonedAfter = 1h;
 constexpr std::uint64_t kPartsAtOnce = 4;
 /// A read begins anew this often when its object is replaced under it.
 constexpr int kReadAttemptsMax = 8;
+/// A conditional put is tried this often, with doubling pauses, while others write to the stream.
+constexpr int kSwapAttemptsMax = 12;
+constexpr Duration kSwapPauseFirst = 1ms;
 
 std::vector<BytesChain> cut_into_parts(const BytesChain& body) {
   std::vector<BytesChain> parts;
@@ -238,9 +241,7 @@ rt::Task<Result<std::string>> NatsStore::write(std::string name, BytesChain body
     std::ignore = co_await remove_parts(owner);
     co_return failure(written.error());
   }
-  nats::Outgoing message{.subject = head_subject(stream_.name, name),
-                         .body = SharedBytes::copy_of(as_bytes(encode_head(head)))};
-  const auto sequence = co_await publish(std::move(message), {.last_subject_sequence = replaces});
+  const auto sequence = co_await publish_head(name, head, replaces);
   // After any other failure the head may land yet. The sweep removes what is left behind here.
   if (!sequence && sequence.error().is(ErrorCode::precondition))
     std::ignore = co_await remove_parts(owner);
@@ -263,6 +264,27 @@ rt::Task<Result<void>> NatsStore::write_parts(Owner owner, BytesChain body) {
       co_return fail(ErrorCode::unavailable, "writing " + owner.name + " takes too long");
   }
   co_return Result<void>{};
+}
+
+/// With replicas, servers of version 2.9 let several racers pass a condition on one subject. So the
+/// head is compared here, and the publish demands that the whole stream has not changed since.
+rt::Task<Result<nats::Sequence>> NatsStore::publish_head(std::string name, Head head,
+                                                         std::optional<nats::Sequence> replaces) {
+  const nats::Outgoing message{.subject = head_subject(stream_.name, name),
+                               .body = SharedBytes::copy_of(as_bytes(encode_head(head)))};
+  if (!replaces) co_return co_await publish(message, {});
+  for (int attempt = 0; attempt < kSwapAttemptsMax; ++attempt) {
+    const auto info = co_await jetstream_.stream_info(stream_.name, deadline());
+    if (!info) co_return failure(info.error());
+    const auto found = co_await find(name);
+    if (!found) co_return std::unexpected(found.error());
+    if ((*found ? (*found)->sequence : 0) != *replaces)
+      co_return fail(ErrorCode::precondition, "it has another etag");
+    auto stored = co_await publish(message, {info->state.last, replaces});
+    if (stored || !stored.error().is(ErrorCode::precondition)) co_return stored;
+    co_await rt::sleep_for(parts_.client.loop(), kSwapPauseFirst * (1 << attempt));
+  }
+  co_return fail(ErrorCode::unavailable, "others keep writing to the stream");
 }
 
 /// Fails with `precondition` if the expectation does not hold.

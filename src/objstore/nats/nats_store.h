@@ -8,6 +8,7 @@
 // It falls short of object_store.h in two ways. With several replicas, a leader that is cut off
 // answers reads for some seconds, so a new object may seem absent and a replaced one unchanged. And
 // a listing asks for all names, however short its page, so the store suits thousands of objects.
+// A conditional put is `unavailable` while others write to the stream without a pause.
 //
 // Used on the client's loop; the parts outlive it. No request is repeated.
 #pragma once
@@ -70,6 +71,8 @@ class NatsStore final : public ObjectStore {
   rt::Task<Result<std::string>> write(std::string name, BytesChain body,
                                       std::optional<nats::Sequence> replaces);
   rt::Task<Result<void>> write_parts(nats_layout::Owner owner, BytesChain body);
+  rt::Task<Result<nats::Sequence>> publish_head(std::string name, nats_layout::Head head,
+                                                std::optional<nats::Sequence> replaces);
   rt::Task<Result<nats::Sequence>> publish(nats::Outgoing message, nats::Expect expect);
   rt::Task<Result<void>> remove_one(std::string name);
   rt::Task<Result<void>> remove_parts(nats_layout::Owner owner);
