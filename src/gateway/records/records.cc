@@ -125,6 +125,7 @@ rt::Task<void> Records::Inner::delete_records(api::DeleteRecordsItem item,
     co_return;
   }
   outcome.log_start = fold.first_offset();
+  tracker.follow(*partition, Depth::note);
   partition->tell_readers();
   (void)context.jetstream.client().publish({std::string(kStartSubjects) + partition->stream});
 }

@@ -309,6 +309,16 @@ TEST_P(RecordsTest, deleted_records_stay_deleted_in_a_stream_that_is_restored) {
   EXPECT_EQ(start().info().start, Offset(402));
 }
 
+TEST_P(RecordsTest, a_deletion_that_a_racing_note_overwrote_is_noted_again) {
+  Gateway& a = start();
+  a.produce({.records = 4});
+  const nats::StoredMessage note = model.stream("weir-partitions")->messages.rbegin()->second;
+  EXPECT_EQ(a.delete_before(2).log_start, Offset(2));
+  ASSERT_TRUE(model.append({.subject = note.subject, .body = note.body}).has_value());
+  nats.world.run_for(1s);
+  EXPECT_EQ(start().info().start, Offset(2));
+}
+
 TEST_P(RecordsTest, records_are_found_by_time_even_if_dated_ahead) {
   Gateway& a = start();
   const std::int64_t began = a.node.wall_now().value;

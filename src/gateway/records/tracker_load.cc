@@ -165,6 +165,11 @@ void Tracker::take_note(Partition& partition, StoredNote stored, bool is_behind)
   if (partition.loading != 0 && noted.since != fold.since) unload(partition);
   partition.based = true;
   partition.noted = noted.place.sequence;
+  // On 2.9, a replicated stream may store two racing notes, of which the later lacks a deletion.
+  if (fold.start > std::max(noted.start, partition.first_base)) {
+    partition.noted = 0;
+    partition.note_due = context_.loop.now();
+  }
   fold.start = noted.start = std::max(fold.start, noted.start);
   // Only the messages tell what became of an append that is under way.
   const bool skips =
