@@ -47,6 +47,15 @@ KafkaError check_right(const Access& access, std::int8_t type, std::string_view 
                       type == kGroup ? Resource::group(key) : Resource::transactional_id(key));
 }
 
+/// librdkafka, which asks in version 2, repeats every error but a denial until its time-out. That
+/// makes sense only while a feature level can still be raised. Java gives up on either error, and
+/// shows the message only if it is no denial.
+KafkaError no_transactions_error(const Access& access) {
+  const bool never = access.broker().engine().transactions() == nullptr;
+  return never && access.context().version < 3 ? KafkaError::transactional_id_authorization_failed
+                                               : KafkaError::unsupported_version;
+}
+
 /// `served` says whether the cluster serves keys of this type.
 Response::Coordinator find_one(const Access& access, const Placement& placement, std::int8_t type,
                                const std::string& key, KafkaError served) {
@@ -67,7 +76,7 @@ Response::Coordinator find_one(const Access& access, const Placement& placement,
     return refuse(KafkaError::invalid_request, "a share key is group:topic id:partition");
   const KafkaError not_now = to_kafka(ApiClass::coordinator, ErrorCode::unavailable);
   if (served == KafkaError::unsupported_version)
-    return refuse(served, no_transactions_text(access.broker()));
+    return refuse(no_transactions_error(access), no_transactions_text(access.broker()));
   if (served != KafkaError::none) return refuse(served, "this broker cannot read the commit log");
   if (!placement.known()) return refuse(not_now, "this broker is still starting");
   const auto broker = placement.find(placement.coordinator(key));

@@ -217,6 +217,17 @@ TEST_F(Metadata, find_coordinator_for_many_keys_for_one_and_for_an_unknown_type)
   EXPECT_EQ(bad.coordinators[0].error_code, code(KafkaError::invalid_request));
 }
 
+TEST_F(Metadata, find_coordinator_ends_every_transactional_client_of_an_engine_without_them) {
+  const auto find = [&](std::int16_t version) {
+    const auto answer = client.call<wire::FindCoordinatorResponse>(
+        wire::FindCoordinatorRequest{.key = "x", .key_type = 1}, version);
+    EXPECT_EQ(answer.error_message, "This kind of cluster has no transactions.");
+    return answer.error_code;
+  };
+  EXPECT_EQ(find(2), code(KafkaError::transactional_id_authorization_failed));
+  EXPECT_EQ(find(3), code(KafkaError::unsupported_version));
+}
+
 TEST_F(Metadata, describe_topic_partitions_pages_with_a_cursor) {
   rig.engine.state.add_topic("a", 3);
   rig.engine.state.add_topic("b", 3);
