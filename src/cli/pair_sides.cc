@@ -23,6 +23,13 @@ void replace_all(std::string& text, std::string_view old, const std::string& fre
     text.replace(at, old.size(), fresh);
 }
 
+std::string help_of(const OptionSpec& option, PairSide side) {
+  std::string help = for_side(option.help, side);
+  // These always stand on the command line.
+  replace_all(help, "addresses, ", "");
+  return help;
+}
+
 /// Owns the texts that the options point to.
 struct SideOptions {
   std::deque<std::string> texts;
@@ -33,7 +40,7 @@ struct SideOptions {
       for (OptionSpec option : cluster_options()) {
         if (!is_per_side(option)) continue;
         option.name = texts.emplace_back(prefix_of(side) + std::string(option.name));
-        option.help = texts.emplace_back(for_side(option.help, side));
+        option.help = texts.emplace_back(help_of(option, side));
         option.fallback_note = texts.emplace_back(for_side(option.fallback_note, side));
         options.push_back(option);
       }

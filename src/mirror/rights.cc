@@ -44,8 +44,8 @@ rt::Task<void> Rights::refresh(const std::set<std::string>& groups) {
   if (is_momentary(applied.error()))
     co_return copy_.hold_up(copy_.target.blame(applied.error()).error());
   failures_ = changes;
-  copy_.note("the target refuses the source's ACLs: " + applied.error().message +
-             "; --no-rights leaves them out");
+  copy_.note("the target refuses the source's ACLs, which --no-rights would leave out: " +
+             applied.error().message);
 }
 
 rt::Task<Result<void>> Rights::apply(Acls fresh, std::vector<auth::Acl> revoked) {
@@ -60,6 +60,7 @@ rt::Task<Result<void>> Rights::apply(Acls fresh, std::vector<auth::Acl> revoked)
   for (const auth::Acl& acl : *theirs)
     if (const std::string key = auth::key_of(acl); fresh.erase(key) != 0) seen_.insert(key);
   std::vector<auth::Acl> missing;
+  missing.reserve(fresh.size());
   for (const auto& [key, acl] : fresh) missing.push_back(acl);
   WEIR_CO_TRY(co_await client::create_acls(target, std::move(missing), copy_.target.deadline()));
   for (const auto& [key, acl] : fresh) seen_.insert(key);

@@ -59,6 +59,7 @@ rt::Task<Result<void>> Topics::refresh() {
 
 rt::Task<Result<std::vector<Topics::Topic>>> Topics::describe(const TopicShapes& source) {
   std::vector<std::string> names;
+  names.reserve(source.size());
   for (const auto& [name, shape] : source) names.push_back(name);
   auto configs = co_await copy_.source.configs(names);
   if (!configs) co_return std::unexpected(configs.error());

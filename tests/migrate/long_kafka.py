@@ -42,6 +42,8 @@ class FromKafka(PageCase):
 
         self.weir("topic", "create", "orders", "-b", self.old, "--partitions", PARTITIONS, "--config", "retention.ms=30d")
         self.weir("acl", "create", "alice", "-b", self.old, "--consumer", "--topic", "orders", "--group", "billing")
+        self.assertIn("weir acl enable", self.weir("mirror", self.old, self.new, "--until-caught-up", status=1).stderr)
+        self.weir("acl", "enable", "-b", self.new, "--super-user", "ANONYMOUS")
         self.fill_with_gaps()
         self.assertEqual(audit(self.old, 3), ["1", "2", "4"])
         self.move_there_and_back()
@@ -51,6 +53,12 @@ class FromKafka(PageCase):
         self.assertEqual(audit(self.old, 1), ["8"])
         self.assertLessEqual({"cleanup.policy": "compact", "segment.ms": "100"}.items(), self.configs(self.new, "users").items())
         self.assertEqual(*(self.weir("acl", "list", "-b", address, "-o", "json").stdout for address in (self.old, self.new)))
+
+        mirror = self.start(f"weir mirror {self.old} {self.new}")
+        for verb, words in (("create", "copied 1 of"), ("delete", "deleted on the target")):
+            self.weir("acl", verb, "bob", "-b", self.old, "--operation", "read", "--topic", "users")
+            mirror.lines.find(lambda line, words=words: words in line, SECONDS_MAX, words)
+            self.assertEqual("bob" in self.weir("acl", "list", "-b", self.new).stdout, verb == "create")
 
 
 if __name__ == "__main__":

@@ -28,14 +28,37 @@ class FromWeir(PageCase):
         self.assertRegex(blocks("Copy", "text")[0], form)
         mirror.lines.find(form.match, SECONDS_MAX, "a line with a lag")
 
-    def test_each_side_signs_in_by_itself_and_rights_are_copied(self):
+    def secure_brokers(self):
         sides = []
         for name in ("old", "new"):
             fleet = type(self.fleet)(name)
             self.addCleanup(lambda fleet=fleet: self.assertEqual(fleet.close(keep=False), []))
             sides.append(secure.SecureBroker(fleet))
-        old, new = sides
-        self.old, self.new = old.address, new.address
+        self.old, self.new = (side.address for side in sides)
+        return sides
+
+    def test_the_rights_on_the_page_are_enough(self):
+        old, new = self.secure_brokers()
+        rights = [(old, "--topic", "read describe-configs"), (old, "--group", "describe"), (old, "--cluster", "describe"),
+                  (new, "--topic", "create read write alter alter-configs"), (new, "--group", "read"),
+                  (new, "--cluster", "alter")]
+        for side, resource, operations in rights:
+            side.weir("acl", "create", "mover", resource, *([] if resource == "--cluster" else ["*"]),
+                      *(f"--operation={each}" for each in operations.split()))
+        for side, name in ((old, "SOURCE"), (new, "TARGET")):
+            side.weir("user", "create", "mover", stdin=f"password of {name}")
+            self.variables |= {f"WEIR_{name}_TLS_CA": str(side.authority.pem), f"WEIR_{name}_USER": "mover",
+                               f"WEIR_{name}_PASSWORD": f"password of {name}"}
+        new.weir("topic", "create", "orders")
+        old.weir("topic", "create", "orders", "--partitions", "2", "--config", "retention.ms=30d")
+        old.weir("produce", "orders", stdin="a\n")
+        old.weir("group", "reset", "billing", "--topic", "orders", "--to", "end")
+        done = self.follow("Switch")
+        self.assertIn("2 partitions, 1 group: copied 1 record", done.stdout)
+        self.assertEqual(done.stderr, "weir mirror: copied 3 of the source's ACLs\n")
+
+    def test_each_side_signs_in_by_itself_and_rights_are_copied(self):
+        old, new = self.secure_brokers()
         secure.write_properties(self.fleet.work / "old.properties", old.java())
         (self.fleet.work / "ca.pem").write_text(new.authority.pem.read_text())
         (self.fleet.work / "admin.password").write_text(secure.ADMIN_PASSWORD + "\r\n")
