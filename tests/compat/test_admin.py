@@ -103,20 +103,28 @@ class Admin(SharedBrokerCase):
                          [f"{i}".encode() for i in range(4, 10)])
         self.assertEqual(delete(-1), 10)
         self.assertEqual(self.admin("list_offsets", topic=self.topic(), partition=0, spec="earliest")["offset"], 10)
-        self.admin("create_topic", topic=self.topic("compacted"), topic_config={"cleanup.policy": "compact"})
-        self.refused("PolicyViolationException", "delete_records", topic=self.topic("compacted"), partition=0, before=0)
+
+    def test_records_of_a_compacted_topic_are_not_deleted(self):
+        self.admin("create_topic", topic=self.topic(), topic_config={"cleanup.policy": "compact"})
+        self.refused("PolicyViolationException", "delete_records", topic=self.topic(), partition=0, before=0)
+
+    def test_the_cleanup_policy_is_changed_as_a_list(self):
+        self.admin("create_topic", topic=self.topic(), topic_config={"cleanup.policy": "delete"})
+        for change, policy in ((("APPEND", "cleanup.policy", "compact"), "delete,compact"), (("SUBTRACT", "cleanup.policy", "delete"), "compact")):
+            self.admin("alter_configs", topic=self.topic(), changes=[("SET", "retention.ms", "1000"), change])
+            self.assertEqual(self.admin("describe_configs", topic=self.topic())["config"]["cleanup.policy"]["value"], policy)
 
     def test_configs_have_sources_and_change_step_by_step(self):
         self.admin("create_topic", topic=self.topic(), topic_config={"cleanup.policy": "delete"})
         get = lambda: self.admin("describe_configs", topic=self.topic())["config"]
         self.assertEqual(get()["retention.ms"], {"value": "604800000", "source": "DEFAULT_CONFIG", "read_only": False, "type": "LONG"})
         change = lambda *changes: self.admin("alter_configs", topic=self.topic(), changes=changes)
-        change(("SET", "retention.ms", "1000"), ("APPEND", "cleanup.policy", "compact"))
+        change(("SET", "retention.ms", "1000"), ("SET", "compression.type", "zstd"))
         self.assertEqual((get()["retention.ms"]["value"], get()["retention.ms"]["source"]), ("1000", "DYNAMIC_TOPIC_CONFIG"))
-        self.assertEqual(get()["cleanup.policy"]["value"], "delete,compact")
-        change(("DELETE", "retention.ms", ""), ("SUBTRACT", "cleanup.policy", "delete"))
+        self.assertEqual(get()["compression.type"]["value"], "zstd")
+        change(("DELETE", "retention.ms", ""))
         self.assertEqual((get()["retention.ms"]["value"], get()["retention.ms"]["source"]), ("604800000", "DEFAULT_CONFIG"))
-        self.assertEqual(get()["cleanup.policy"]["value"], "compact")
+        self.assertEqual(get()["compression.type"]["value"], "zstd")
         self.refused("InvalidConfigurationException", "alter_configs", topic=self.topic(), changes=[("SET", "retention.ms", "long")])
         self.refused("UnknownTopicOrPartitionException", "alter_configs", topic=self.topic("none"),
                      changes=[("SET", "retention.ms", "1")])

@@ -74,16 +74,20 @@ class Tools(ToolCase):
     def test_topic_configs_are_set_shown_and_deleted(self):
         topic = self.create()
         entity = ("--entity-type", "topics", "--entity-name", topic)
-        self.tool("ConfigCommand", "--alter", *entity, "--add-config", "retention.ms=7200000,cleanup.policy=[delete,compact]")
+        self.tool("ConfigCommand", "--alter", *entity, "--add-config", "retention.ms=7200000")
         shown = self.tool("ConfigCommand", "--describe", *entity)
         self.assertIn("retention.ms=7200000", shown)
-        self.assertIn("cleanup.policy=delete,compact", shown)
         self.assertIn("DYNAMIC_TOPIC_CONFIG:retention.ms=7200000", shown)
         self.tool("ConfigCommand", "--alter", *entity, "--delete-config", "retention.ms")
         self.assertNotIn("retention.ms=7200000", self.tool("ConfigCommand", "--describe", *entity))
         everything = self.tool("ConfigCommand", "--describe", "--all", *entity)
         self.assertIn("retention.ms=604800000", everything)
         self.assertIn("segment.bytes=1073741824", everything)
+
+    def test_a_topic_config_that_is_a_list_is_set_and_shown(self):
+        entity = ("--entity-type", "topics", "--entity-name", self.create())
+        self.tool("ConfigCommand", "--alter", *entity, "--add-config", "retention.ms=7200000,cleanup.policy=[delete,compact]")
+        self.assertIn("cleanup.policy=delete,compact", self.tool("ConfigCommand", "--describe", *entity))
 
     def test_a_bad_topic_config_is_refused_and_nothing_is_kept(self):
         topic = self.create()
@@ -131,9 +135,13 @@ class Tools(ToolCase):
         self.assertEqual(re.findall(r"UNKNOWN\((\d+)\)", shown), ["10000"], "ManageRights is weir's only API of its own")
         for name, versions in {"Produce": "0 to 13", "Fetch": "4 to 18", "ListOffsets": "1 to 11", "Metadata": "0 to 13",
                                "ApiVersions": "0 to 5", "CreateTopics": "2 to 7", "InitProducerId": "0 to 5",
-                               "AddPartitionsToTxn": "0 to 5", "AddOffsetsToTxn": "0 to 4", "EndTxn": "0 to 5",
                                "DescribeConfigs": "1 to 4", "DescribeCluster": "0 to 2"}.items():
             self.assertEqual(served.get(name), versions, name)
+
+    def test_api_versions_of_transactions_are_those_of_kafka(self):
+        shown = self.tool("BrokerApiVersionsCommand")
+        for name, versions in {"AddPartitionsToTxn": "0 to 5", "AddOffsetsToTxn": "0 to 4", "EndTxn": "0 to 5"}.items():
+            self.assertRegex(shown, rf"\b{name}\(\d+\): {versions} ")
 
 
 if __name__ == "__main__":

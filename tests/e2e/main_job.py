@@ -58,8 +58,8 @@ class MainJob(BrokerCase):
         kcat = [installs.kcat(), "-C", "-b", address, "-t", topic, "-p", "0", "-o", "beginning", "-c", str(lines), "-q", "-e"]
         return {"java console consumer": java, "kcat": kcat}
 
-    def run_job(self, producer, reader, path, lines, kills=KILLS, brokers=1):
-        self.brokers = [self.fleet.broker() for _ in range(brokers)]
+    def run_job(self, producer, reader, path, lines, kills=KILLS, brokers=1, store="store"):
+        self.brokers = [self.fleet.broker(store) for _ in range(brokers)]
         self.bootstrap = ",".join(broker.address for broker in self.brokers)
         topic = "job"
         with open(path, "rb") as data, open(self.fleet.work / "producer.log", "wb") as log:

@@ -47,11 +47,11 @@ class Door:
 class SecureBroker(Door):
     """Starts `broker` in the fleet, with the super user ADMIN. Its plaintext listener lets nobody do anything."""
 
-    def __init__(self, fleet, settings=None, options=()):
+    def __init__(self, fleet, settings=None, options=(), store="store"):
         super().__init__(fleet.work)
         password = fleet.work / "admin.password"
         password.write_text(ADMIN_PASSWORD + "\n")
-        self.broker = fleet.broker(options=[
+        self.broker = fleet.broker(store, options=[
             "--listen", f"sasl_ssl://{self.address}", "--tls-cert", self.pem, "--tls-key", self.key,
             "--admin-password-file", password, *set_options(settings or {}), *options])
         self.variables = {"WEIR_BOOTSTRAP": self.address, "WEIR_TLS_CA": str(self.authority.pem), "WEIR_USER": ADMIN,

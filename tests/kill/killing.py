@@ -29,6 +29,7 @@ class Killing(BrokerCase):
 
     needs = (installs.java, installs.kcat)
     records_per_second = RECORDS_PER_SECOND
+    serve_seconds_max = SERVE_SECONDS_MAX
 
     def run_kills(self, brokers, kills):
         self.start(brokers)
@@ -110,11 +111,11 @@ class Killing(BrokerCase):
         victim.expect_kill()
         self.client.stdin.write(f"kill {victim.pid}\n")
         self.client.stdin.flush()
-        self.journal.wait_for_kill(count + 1, SERVE_SECONDS_MAX)
+        self.journal.wait_for_kill(count + 1, self.serve_seconds_max)
 
     def served(self, moment, who):
-        seconds = self.journal.served_after(moment, SERVE_SECONDS_MAX)
-        self.assertIsNotNone(seconds, f"{who} does not serve every partition within {SERVE_SECONDS_MAX} s")
+        seconds = self.journal.served_after(moment, self.serve_seconds_max)
+        self.assertIsNotNone(seconds, f"{who} does not serve every partition within {self.serve_seconds_max} s")
         return seconds
 
     def stop_client(self):

@@ -61,6 +61,12 @@ METRICS = {
     "kib_per_connection": ("KiB per connection", "{:.1f}"),
     "failed_sign_ins_per_s": ("failed sign-ins/s", "{:.0f}"),
     "p99_by_alone": ("p99 / without them", "{:.2f}"),
+    "plain_mb_per_s": ("MB/s of plain publishes", "{:.0f}"),
+    "mb_per_s_by_plain": ("MB/s / plain publishes", "{:.2f}"),
+    "plain_p50_us": ("p50 us of plain publishes", "{:.0f}"),
+    "plain_p99_us": ("p99 us of plain publishes", "{:.0f}"),
+    "p50_by_plain": ("p50 / plain publishes", "{:.2f}"),
+    "trips_per_256": ("round trips to NATS per 256 messages", "{:.2f}"),
     "sign_ins_per_core": ("sign-ins/s per broker core", "{:.0f}"),
 }
 NO_RATIO = ("client_cores", "store_requests_per_gib", "store_usd_per_gib", "store_cpu_s_per_gib")

@@ -9,6 +9,7 @@ import time
 
 import accounting
 import clusterrows
+import natsrows
 import rawsignin
 import storerows
 import targets
@@ -254,5 +255,11 @@ ROWS = {
                     ("p50_ms", "p99_ms"), cluster=True),
     "n-catch-up": Row(clusterrows.beside_catch_up, "end to end at 6 MB/s behind the latency of S3, while a reader catches up",
                       ("p99_ms", "tail_p99_ms", "p99_by_tail", "out_mb_per_s"), cluster=True),
+    "q-produce": Row(natsrows.throughput, "1 KiB records through the gateway to one stream, beside plain publishes",
+                     ("mb_per_s", "plain_mb_per_s", "mb_per_s_by_plain"), cluster=True),
+    "q-one": Row(natsrows.one_in_flight, "the same with one record in flight",
+                 ("p50_us", "plain_p50_us", "p50_by_plain", "p99_us", "plain_p99_us"), cluster=True),
+    "q-fetch": Row(natsrows.small_messages, "consume messages of one 200 B record each through the gateway",
+                   ("trips_per_256", "records_per_s"), cluster=True),
 }
 assert set(targets.TARGETS) <= {*ROWS, *(row + "/pin" for row in ROWS)}

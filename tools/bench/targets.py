@@ -44,4 +44,8 @@ TARGETS = {
     "n-kill": [("resume_max_ms", "below", 1000)],
     "n-across": [("p99_ms", "below", 15)],
     "n-catch-up": [("p99_by_tail", "below", 1.2)],
+    "q-produce": [("mb_per_s_by_plain", "above", 1)],
+    "q-one": [("p50_by_plain", "below", 1.3)],
+    # Opening the partition and asking for its bounds add a few round trips to the hundred.
+    "q-fetch": [("trips_per_256", "below", 1.1)],
 }
