@@ -8,7 +8,6 @@ from harness.broker import ROOT
 
 BUILD = ROOT / "build" / os.environ.get("WEIR_PRESET", "release")
 SECONDS_MAX = 600
-STORE_BYTES = 4 << 30  # The contract asks for more room than there is.
 CLIENT = ("weir_nats_test", "Nats/Contract.*/server")
 LOG = ("weir_commitlog_nats_test", "Real*")
 STORE = ("weir_objstore_nats_test", "Real*")

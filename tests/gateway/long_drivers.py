@@ -10,7 +10,7 @@ from harness.nats_keys import Operator
 class ThreeReplicas(drivers.Drivers):
     def setUp(self):
         super().setUp()
-        self.start_nats(nats.Cluster, store_bytes=drivers.STORE_BYTES)
+        self.start_nats(nats.Cluster)
 
     def test_the_client(self):
         self.check(*drivers.CLIENT, REPLICAS=3)
@@ -26,6 +26,6 @@ class ThreeReplicas(drivers.Drivers):
 class Secured(drivers.Drivers):
     def test_the_client(self):
         operator, authority = Operator(self.fleet.work), Authority(self.fleet.work)
-        self.start_nats(sign_in={"user": operator.user(), "ca": authority.pem}, store_bytes=drivers.STORE_BYTES,
-                        tls=nats.tls_settings(authority), **operator.settings())
+        self.start_nats(sign_in={"user": operator.user(), "ca": authority.pem}, tls=nats.tls_settings(authority),
+                        **operator.settings())
         self.check(*drivers.CLIENT, CA=authority.pem, CREDS=operator.user().write(self.fleet.work / "user.creds"))

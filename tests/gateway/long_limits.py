@@ -65,6 +65,16 @@ class NoLeader(under_load.UnderLoad):
 
 @on_both_servers
 class Limits(NatsCase):
+    def test_old_streams_with_three_replicas_are_read_at_once(self):
+        # 2.9 answers no direct get that an update has switched on, until the stream gets another leader.
+        self.start_nats(nats.Cluster)
+        self.old.create("t", num_replicas=3)
+        for value in values(0, 600):
+            self.old.append("t", [value])
+        for _ in range(2):
+            self.gateway("--replicas", "3")
+            self.assertEqual(self.read("t"), list(enumerate(values(0, 600))))
+
     def test_a_full_store_refuses_records_until_there_is_room(self):
         self.start_nats(store_bytes=16 << 20)
         self.gateway("--retention-bytes", "-1")

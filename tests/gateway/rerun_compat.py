@@ -7,7 +7,8 @@ def add_classes():
     for module, kind, tests in compat_plan.classes():
         without = [test for test in tests if compat_plan.is_left_out(f"{module}.{kind.__name__}.{test}")]
         if without != tests:
-            rerun(kind, __name__, store="gateway-cluster" if module in compat_plan.ON_THREE_SERVERS else "gateway", without=without)
+            store = "gateway-cluster" if module in compat_plan.ON_THREE_SERVERS else "gateway"
+            rerun(kind, __name__, store=store, without=without)
 
 
 add_classes()

@@ -7,7 +7,7 @@ from gateway_case import on_both_servers
 class OneServer(drivers.Drivers):
     def setUp(self):
         super().setUp()
-        self.start_nats(store_bytes=drivers.STORE_BYTES)
+        self.start_nats()
 
     def test_the_client(self):
         self.check(*drivers.CLIENT)

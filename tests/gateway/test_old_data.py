@@ -1,4 +1,5 @@
 """Streams that the old gateway wrote are served, and what weir adds to them is what the old gateway can read."""
+import signal
 import struct
 import time
 
@@ -39,7 +40,7 @@ class OldData(NatsCase):
             self.old.append(topic, [b"second"], partition=1)
         self.bus.subscribe("_kafka.tail.>")
         self.gateway()
-        self.assertEqual({row["name"]: row["partitions"] for row in self.rows("topic", "list")}, dict.fromkeys(topics, 2))
+        self.assertEqual({row["topic"]: row["partitions"] for row in self.rows("topic", "list")}, dict.fromkeys(topics, 2))
         for topic in topics:
             with self.subTest(topic):
                 Kcat().produce(self.broker.address, topic, [Record(value) for value in values(6, 9)], "zstd", idempotent=True)
@@ -104,13 +105,19 @@ class OldData(NatsCase):
 
     def test_sequences_and_offsets_near_the_end_of_64_bits(self):
         self.start_nats()
-        self.old.create("t")
-        self.old.append("t", [b"gone"])
-        self.bus.api("STREAM.PURGE.kafka-t-0", seq=HUGE)
+        if self.server.version == "2.9":  # It has no first_seq, and its conditions follow a purge only after a restart.
+            self.old.create("t")
+            self.old.append("t", [b"gone"])
+            self.bus.api("STREAM.PURGE.kafka-t-0", seq=HUGE)
+        else:  # Its files cannot return a message above 2^62.
+            self.old.create("t", storage="memory", first_seq=HUGE)
         # Neither number survives a detour through floating point.
         self.assertEqual(self.old.append("t", values(0, 2), offset=HUGE + 1), HUGE)
         for value in values(2, 200):
             self.old.append("t", [value])
+        if self.server.version == "2.9":
+            self.server.restart(signal.SIGTERM)
+            self.connect()
         self.old.commit("g", "t", HUGE + 199)
         self.gateway()
         self.assertEqual(self.bounds("t"), (HUGE + 1, HUGE + 201))
@@ -133,7 +140,7 @@ class OldData(NatsCase):
         before = {name: self.bus.api(f"STREAM.CREATE.{name}", name=name, subjects=subjects)["config"]
                   for name, subjects in strangers.items()}
         self.gateway()
-        self.assertEqual([row["name"] for row in self.rows("topic", "list")], ["odd"])
+        self.assertEqual([row["topic"] for row in self.rows("topic", "list")], ["odd"])
         self.assertEqual(self.try_produce("odd", batch_of([b"1"])), (0, 1))
         self.assertEqual(self.read("odd"), numbered(0, 1))
         self.assertEqual(self.old.stored("odd"), [(0, 1), (1, 2)])
