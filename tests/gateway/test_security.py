@@ -1,10 +1,13 @@
 """A gateway signs in at NATS, and asks of its own clients what a broker asks."""
+import json
+import re
 import subprocess
 import time
 
 from e2e.commands import run
 from gateway_case import SECONDS_MAX, NatsCase, on_both_servers, on_newest_server, page
 from harness import installs, nats
+from harness.broker import ROOT
 from harness.certificates import Authority
 from harness.nats_keys import Operator
 from harness.old_gateway import batch_of
@@ -12,9 +15,11 @@ from harness.secure import SecureBroker
 from harness.stores import Streams
 
 SECRET = "s3cr3t-of-nats"
-# What docs/nats.md tells an operator to allow.
-SUBJECTS = ["$JS.API.>", "$JS.EVENT.ADVISORY.STREAM.>", "$KV.kafka-consumer-offsets.>", "*.data", "kafka.>", "_kafka.tail.>",
-            "weir-log.>", "weir-objects.>", "weir-partitions.>", "_weir.>", "_INBOX.>"]
+
+
+def documented_permissions():
+    page = (ROOT / "docs/nats.md").read_text()
+    return {verb: json.loads(re.search(rf"{verb}: (\[[^]]*])", page)[1]) for verb in ("publish", "subscribe")}
 
 
 @on_both_servers
@@ -44,11 +49,11 @@ class SignInAtNats(NatsCase):
         self.start_nats(sign_in={"connect": {"user": "u", "pass": SECRET}}, authorization={"user": "u", "password": SECRET})
         self.check_secret_in_url(f"u:{SECRET}", f"v:{SECRET}")
 
-    def test_credentials_with_few_rights_over_tls(self):
+    def test_credentials_with_the_permissions_of_the_manual_over_tls(self):
         operator, authority = Operator(self.fleet.work), Authority(self.fleet.work)
         self.start_nats(sign_in={"user": operator.user(), "ca": authority.pem}, tls=nats.tls_settings(authority),
                         **operator.settings())
-        creds = operator.user(subjects=SUBJECTS).write(self.fleet.work / "user.creds")
+        creds = operator.user(**documented_permissions()).write(self.fleet.work / "user.creds")
         url = self.server.url.replace("nats://", "tls://")
         other = Authority(self.fleet.work, "other")
         self.assertIn("certificate", self.refused(url, "--nats-creds", str(creds), "--nats-ca", str(other.pem)))

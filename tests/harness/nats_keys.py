@@ -78,8 +78,8 @@ class Operator:
         return {"operator": self._key.vouch(self._key, "operator"), "system_account": self._system.public,
                 "resolver": "MEMORY", "resolver_preload": accounts}
 
-    def user(self, seconds=None, subjects=None):
-        """A user who expires after `seconds`, and may publish and subscribe to `subjects` alone."""
+    def user(self, seconds=None, publish=(">",), subscribe=(">",)):
+        """A user who expires after `seconds`, and may use these subjects alone."""
         key = Key(self._directory, USER)
-        rights = {"pub": {"allow": subjects}, "sub": {"allow": subjects}} if subjects else {}
+        rights = {"pub": {"allow": publish}, "sub": {"allow": subscribe}}
         return User(key, self._account.vouch(key, "user", seconds and time.time() + seconds, **NO_LIMITS, **rights))
