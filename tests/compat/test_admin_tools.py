@@ -63,12 +63,15 @@ class AdminTools(ToolCase):
                                 features("describe")))
         self.assertEqual(shown["metadata.version"], "4.4-IV2")
         self.assertEqual(shown["weir.version"], "2")
-        self.assertEqual(shown["transaction.version"], "2")
         self.assertIn("weir.version was upgraded to 2.", features("upgrade", "--feature", "weir.version=2"))
         refused = features("upgrade", "--feature", "weir.version=9", status=1)
         self.assertIn("Invalid update version 9 for feature weir.version", refused + self.complaint)
         refused = features("downgrade", "--feature", "metadata.version=20", status=1)
         self.assertIn("Invalid update version 20", refused + self.complaint)
+
+    def test_the_second_protocol_of_transactions_is_a_feature(self):
+        shown = self.tool_args("FeatureCommand", ["--bootstrap-server", self.broker.address, "describe"])
+        self.assertRegex(shown, r"Feature: transaction\.version\s.*FinalizedVersionLevel: 2\s")
 
     def test_the_quorum_is_the_commit_log(self):
         describe = lambda flag: self.tool_args("MetadataQuorumCommand", ["--bootstrap-server", self.broker.address, "describe", flag])

@@ -9,6 +9,7 @@ LEFT_OUT = {
     "transactions": (
         "test_transactions",
         "test_transaction_tools",
+        "test_admin_tools.AdminTools.test_the_second_protocol_of_transactions_is_a_feature",
         "test_tools.Tools.test_api_versions_of_transactions_are_those_of_kafka",
     ),
     "compacted topics": (

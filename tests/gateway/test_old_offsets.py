@@ -70,7 +70,7 @@ class OldOffsets(NatsCase):
             self.old.commit(f"bad{number}", "t", text)
         self.gateway()
         self.assertEqual([by_hand.committed(self.broker, f"bad{number}", "t") for number in range(4)], [-1] * 4)
-        groups = ("*", ">", "two words", "a..b", ".", "line\r\nbreak", "ομάδα")
+        groups = ("*", ">", "two words", "a..b", ".", "line\r\nbreak", "ομάδα", "x" * 4096)
         for offset, group in enumerate(groups, 10):
             self.assertEqual(by_hand.committed(self.broker, group, "t"), -1, group)
             by_hand.commit(self.broker, group, "t", offset)
