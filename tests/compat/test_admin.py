@@ -117,13 +117,15 @@ class Admin(SharedBrokerCase):
     def test_configs_have_sources_and_change_step_by_step(self):
         self.admin("create_topic", topic=self.topic(), topic_config={"cleanup.policy": "delete"})
         get = lambda: self.admin("describe_configs", topic=self.topic())["config"]
-        self.assertEqual(get()["retention.ms"], {"value": "604800000", "source": "DEFAULT_CONFIG", "read_only": False, "type": "LONG"})
+        # A gateway has the default from its option --retention.
+        default = "STATIC_BROKER_CONFIG" if self.broker.store.command[0] == "gateway" else "DEFAULT_CONFIG"
+        self.assertEqual(get()["retention.ms"], {"value": "604800000", "source": default, "read_only": False, "type": "LONG"})
         change = lambda *changes: self.admin("alter_configs", topic=self.topic(), changes=changes)
         change(("SET", "retention.ms", "1000"), ("SET", "compression.type", "zstd"))
         self.assertEqual((get()["retention.ms"]["value"], get()["retention.ms"]["source"]), ("1000", "DYNAMIC_TOPIC_CONFIG"))
         self.assertEqual(get()["compression.type"]["value"], "zstd")
         change(("DELETE", "retention.ms", ""))
-        self.assertEqual((get()["retention.ms"]["value"], get()["retention.ms"]["source"]), ("604800000", "DEFAULT_CONFIG"))
+        self.assertEqual((get()["retention.ms"]["value"], get()["retention.ms"]["source"]), ("604800000", default))
         self.assertEqual(get()["compression.type"]["value"], "zstd")
         self.refused("InvalidConfigurationException", "alter_configs", topic=self.topic(), changes=[("SET", "retention.ms", "long")])
         self.refused("UnknownTopicOrPartitionException", "alter_configs", topic=self.topic("none"),
