@@ -13,7 +13,7 @@ from harness.wait import until
 
 LATEST = -1
 HUGE = 8_800_000_000_000_000_000
-OFFSET_OUT_OF_RANGE, MESSAGE_TOO_LARGE = 1, 10
+OFFSET_OUT_OF_RANGE, REQUEST_TIMED_OUT, MESSAGE_TOO_LARGE = 1, 7, 10
 
 
 def numbered(*numbers):
@@ -130,6 +130,23 @@ class OldData(NatsCase):
         self.broker.start()
         self.assertEqual(self.bounds("t"), (HUGE + 101, HUGE + 202))
         self.assertEqual(self.by_kcat("t", HUGE + 101, HUGE + 202), [(HUGE + 1 + n, b"%d" % n) for n in range(100, 201)])
+
+    def test_what_is_acknowledged_near_the_end_of_64_bits_can_be_read(self):
+        self.start_nats()
+        if self.server.version == "2.9":
+            self.old.create("t")
+            self.old.append("t", [b"gone"])
+            self.bus.api("STREAM.PURGE.kafka-t-0", seq=HUGE)
+            self.server.restart(signal.SIGTERM)
+            self.connect()
+        else:
+            self.old.create("t", first_seq=HUGE)
+        self.gateway()
+        error, offset = self.try_produce("t", batch_of([b"first"]))
+        if self.server.version == "2.9":
+            self.assertEqual((error, self.read("t")), (0, [(offset, b"first")]))
+        else:  # The server stores the message in a file, and cannot return it.
+            self.assertEqual(error, REQUEST_TIMED_OUT)
 
     def test_the_subject_is_that_of_the_stream_and_other_streams_are_left_alone(self):
         self.start_nats()

@@ -153,8 +153,11 @@ rt::Task<Result<void>> Appender::collect_copies(Partition& partition) {
         bytes += copy.body.size();
       else
         context_.logger.error(
-            "a message with offsets that were taken is too large to be copied, and is not served",
-            {{"stream", partition.stream}, {"sequence", copy.sequence}, {"bytes_max", most}});
+            "message_not_served",
+            {{"stream", partition.stream},
+             {"sequence", copy.sequence},
+             {"bytes_max", most},
+             {"why", "its offsets were taken, and it is too large to be copied"}});
       return !fits;
     });
     const nats::Sequence through = partition.copies_through;
@@ -212,8 +215,7 @@ void Appender::note_trouble(const Partition& partition, const Error& error) {
   trouble->text = error.message;
   trouble->last = now;
   if (!was_said && (is_full || now - trouble->first >= kTroubleAfter))
-    context_.logger.warn("records cannot be appended",
-                         {{"stream", partition.stream}, {"error", error.message}});
+    context_.logger.warn("append_failed", {{"stream", partition.stream}, {"error", error.message}});
 }
 
 std::string Appender::space_trouble() const {

@@ -62,6 +62,8 @@ class Appender {
   rt::Task<Result<nats::PublishAnswer>> publish(const Partition& partition, const Flight& flight,
                                                 MonoTime deadline);
   rt::Task<Ending> send(Partition& partition, Flight& flight);
+  /// Takes a stored message for landed only if it can be read.
+  rt::Task<Ending> read_back(Partition& partition, const Flight& flight);
   rt::Task<void> acknowledge(Partition& partition, Flight& flight, MonoTime began);
   rt::Task<Result<void>> after_lost_race(Partition& partition, nats::Sequence condition);
   void note_trouble(const Partition& partition, const Error& error);

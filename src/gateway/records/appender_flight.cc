@@ -19,6 +19,11 @@ bool may_be_stored(const Error& error) {
   return error.is(ErrorCode::timed_out) || error.is(ErrorCode::unknown_outcome);
 }
 
+/// nats-server 2.15 stores such a message in a file and then cannot return it.
+bool may_be_unreadable(const Partition& partition, nats::Sequence sequence) {
+  return sequence >= kHugeSequence && partition.greatest_read < kHugeSequence;
+}
+
 }  // namespace
 
 rt::Task<Result<void>> Appender::append_once(Partition& partition) {
@@ -86,7 +91,10 @@ rt::Task<Appender::Ending> Appender::send(Partition& partition, Flight& flight) 
   bool in_doubt = false;
   for (Backoff backoff;; repeats_.add()) {
     const auto answer = co_await publish(partition, flight, context_.soon(kAnswerWaitMax));
-    if (answer && answer->kind == Kind::stored) {
+    const bool stored = answer && answer->kind == Kind::stored;
+    if (stored && may_be_unreadable(partition, answer->sequence))
+      co_return co_await read_back(partition, flight);
+    if (stored) {
       flight.message.sequence = answer->sequence;
       flight.message.time = context_.loop.wall_now().value * 1'000'000;
       if (partition.loading == loading && place.sequence == flight.condition) {
@@ -117,6 +125,15 @@ rt::Task<Appender::Ending> Appender::send(Partition& partition, Flight& flight) 
                                                   partition.stream + " has stored the batch"}};
     co_await rt::sleep_for(context_.loop, backoff.next());
   }
+}
+
+rt::Task<Appender::Ending> Appender::read_back(Partition& partition, const Flight& flight) {
+  const Result<void> looked = co_await tracker_.look(partition, Depth::info, context_.soon());
+  if (flight.landed) co_return Ending{Fate::landed};
+  co_return Ending{
+      Fate::unknown,
+      {ErrorCode::timed_out, looked ? "the stream " + partition.stream + " does not show the batch"
+                                    : looked.error().message}};
 }
 
 rt::Task<void> Appender::acknowledge(Partition& partition, Flight& flight, MonoTime began) {

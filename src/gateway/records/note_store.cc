@@ -50,8 +50,9 @@ rt::Task<Result<StoredNote>> NoteStore::read(std::string stream, MonoTime deadli
   if (Result<Note> note = decode_note((*found)->body))
     stored.note = std::move(*note);
   else
-    context_.logger.warn("the note of a partition is damaged and will be replaced",
-                         {{"stream", stream}, {"error", note.error().message}});
+    context_.logger.warn("note_damaged", {{"stream", stream},
+                                          {"error", note.error().message},
+                                          {"effect", "the note will be replaced"}});
   co_return stored;
 }
 

@@ -116,8 +116,11 @@ rt::Task<void> Records::Inner::delete_records(api::DeleteRecordsItem item,
   const bool is_full = !noted && noted.error().is(ErrorCode::out_of_space);
   if (noted || is_full) {
     if (const Result<void> purged = co_await purge(*partition, start, deadline); !purged)
-      context.logger.warn("deleted records stay in their stream until retention takes them",
-                          {{"stream", partition->stream}, {"error", purged.error().message}});
+      context.logger.warn(
+          "purge_failed",
+          {{"stream", partition->stream},
+           {"error", purged.error().message},
+           {"effect", "the deleted records stay in the stream until retention takes them"}});
   }
   if (is_full) noted = co_await tracker.write_note(*partition, start, deadline);
   if (!noted) {
@@ -162,8 +165,7 @@ rt::Task<Result<void>> Records::start(MonoTime deadline) {
     if (created) break;
     if (created.error().is(ErrorCode::out_of_space)) {
       // Records can be read, and topics deleted, without any note.
-      context.logger.warn("JetStream has no room, so nothing can be appended for now",
-                          {{"error", created.error().message}});
+      context.logger.warn("jetstream_full", {{"error", created.error().message}});
       break;
     }
     const MonoTime next = context.loop.now() + backoff.next();

@@ -145,8 +145,9 @@ rt::Task<void> StreamReader::allow_direct(Partition& partition, MonoTime deadlin
   if (info)
     partition.facts.allow_direct = info->config.allow_direct;
   else
-    context_.logger.info("direct gets could not be switched on; the stream's leader is read",
-                         {{"stream", partition.stream}, {"error", info.error().message}});
+    context_.logger.info("direct_gets_off", {{"stream", partition.stream},
+                                             {"error", info.error().message},
+                                             {"effect", "the stream is read from its leader"}});
 }
 
 }  // namespace weir::gateway

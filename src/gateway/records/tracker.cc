@@ -164,8 +164,10 @@ void Tracker::apply(Partition& partition, StreamMessage message) {
     case Verdict::given_up:
       misplaced_.add();
       context_.logger.error(
-          "too many messages have offsets that were taken; this one is not served",
-          {{"stream", partition.stream}, {"sequence", message.sequence}});
+          "message_not_served",
+          {{"stream", partition.stream},
+           {"sequence", message.sequence},
+           {"why", "its offsets were taken, and too many others wait for a copy"}});
       break;
   }
   plan_note(partition);

@@ -105,7 +105,7 @@ rt::Task<Result<void>> Tracker::check_identity(Partition& partition, const nats:
     const Result<bool> same = co_await is_about(partition.fold, info, deadline);
     if (!same) co_return std::unexpected(same.error());
     if (!*same) {
-      context_.logger.warn("a partition's stream was made anew", {{"stream", partition.stream}});
+      context_.logger.warn("stream_made_anew", {{"stream", partition.stream}});
       unload(partition);
     }
   }
@@ -139,10 +139,10 @@ Result<void> Tracker::check_history(Partition& partition, const nats::StreamInfo
   if (!partition.shorter.is_settled(info.config.replicas, context_.loop.now()))
     return fail(ErrorCode::unavailable,
                 "the leader of the stream " + partition.stream + " lacks its newest messages");
-  context_.logger.error("a partition's stream was rolled back, and acknowledged records are lost",
-                        {{"stream", partition.stream},
-                         {"last_sequence", info.state.last},
-                         {"known_sequence", std::max(known, noted)}});
+  context_.logger.error("stream_rolled_back", {{"stream", partition.stream},
+                                               {"last_sequence", info.state.last},
+                                               {"known_sequence", std::max(known, noted)},
+                                               {"effect", "acknowledged records are lost"}});
   const Offset end =
       std::max(partition.fold.next_offset(), note ? note->fold.next_offset() : Offset(0));
   unload(partition);
@@ -239,8 +239,10 @@ rt::Task<Result<void>> Tracker::survey(Partition& partition, nats::Sequence last
   } else {
     if (fold.place.end.value == 0 && before_first > 0) {
       fold.lose(last, last);
-      context_.logger.warn("nobody knows where an emptied partition ended, so its offsets jump",
-                           {{"stream", partition.stream}, {"next_offset", fold.floor.value}});
+      context_.logger.warn("offsets_jump",
+                           {{"stream", partition.stream},
+                            {"next_offset", fold.floor.value},
+                            {"why", "nobody knows where the emptied partition ended"}});
     }
     fold.since = last;
     fold.start = Offset(0);
@@ -270,8 +272,9 @@ rt::Task<Result<void>> Tracker::read_up_to(Partition& partition, nats::Sequence 
   }
   partition.absent.clear();
   if (fold.floor > floor)
-    context_.logger.warn("a partition's last messages are gone unread, so its offsets jump",
-                         {{"stream", partition.stream}, {"next_offset", fold.floor.value}});
+    context_.logger.warn("offsets_jump", {{"stream", partition.stream},
+                                          {"next_offset", fold.floor.value},
+                                          {"why", "the last messages are gone unread"}});
   co_return Result<void>();
 }
 

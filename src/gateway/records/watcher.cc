@@ -132,7 +132,7 @@ rt::Task<void> Watcher::write_note(std::shared_ptr<Partition> partition) {
   partition->note_retry = now + kNoteRetry;
   if (partition->gone || partition->missing || now < next_warning_) co_return;
   next_warning_ = now + 1min;
-  context_.logger.warn("the note of a partition could not be written",
+  context_.logger.warn("note_not_written",
                        {{"stream", partition->stream}, {"error", written.error().message}});
 }
 
