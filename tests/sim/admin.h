@@ -12,6 +12,9 @@ namespace weir::sim {
 /// Creates a topic, retrying until it succeeds, and tells nobody of it.
 rt::Task<TopicId> create_topic(Caller& caller, api::NewTopic topic);
 
+/// Asks for a topic until a broker knows it.
+rt::Task<TopicId> await_topic(Caller& caller, std::string name);
+
 class Admin {
  public:
   Admin(Caller& caller, Topics& topics) : caller_(caller), topics_(topics) {}
@@ -20,6 +23,8 @@ class Admin {
 
   /// Creates a topic, retrying until it succeeds.
   rt::Task<void> create(std::string name, std::int32_t partitions);
+  /// Deletes a topic and creates one of the same name.
+  rt::Task<void> make_one_anew();
   /// Makes some change every few seconds, until `finish`.
   rt::Task<void> run();
   void finish() { finishing_ = true; }
@@ -28,6 +33,8 @@ class Admin {
 
   static constexpr std::int64_t kRetentionMs = 20'000;
   static constexpr std::int64_t kRetentionBytes = 3'000;
+  /// For a stream the limit is an upper bound, so most messages should fit below it.
+  static constexpr std::int64_t kStreamRetentionBytes = 20'000;
   static constexpr std::int64_t kDeleteRetentionMs = 15'000;
 
  private:
@@ -35,6 +42,7 @@ class Admin {
   api::ConfigMap draw_policy();
   rt::Task<void> change_policy();
   rt::Task<void> remove_topic();
+  rt::Task<void> remove(KnownTopic& topic);
   rt::Task<void> grow_topic();
   rt::Task<void> remove_records();
   KnownTopic* any_live();

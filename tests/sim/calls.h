@@ -32,7 +32,7 @@ inline void leave_broker(std::vector<api::FetchedPartition>& answer) {
 
 /// A request is called on the broker's loop, and is not a coroutine itself.
 template <class T>
-using Request = std::move_only_function<rt::Task<T>(engine::ClusterEngine&)>;
+using Request = std::move_only_function<rt::Task<T>(api::Engine&)>;
 
 class Caller {
  public:
@@ -89,7 +89,7 @@ class Caller {
   template <class T>
   static void arrive(Cluster& cluster, std::size_t broker, std::uint64_t generation,
                      Request<T> request, std::shared_ptr<Pending<T>> pending) {
-    engine::ClusterEngine* engine = cluster.serving(broker);
+    api::Engine* engine = cluster.serving_engine(broker);
     if (engine && generation == cluster.generation(broker)) {
       cluster.node(broker)->spawn(
           serve<T>(&cluster, broker, engine, std::move(request), std::move(pending)));
@@ -100,7 +100,7 @@ class Caller {
   }
 
   template <class T>
-  static rt::Task<void> serve(Cluster* cluster, std::size_t broker, engine::ClusterEngine* engine,
+  static rt::Task<void> serve(Cluster* cluster, std::size_t broker, api::Engine* engine,
                               Request<T> request, std::shared_ptr<Pending<T>> pending) {
     T value = co_await request(*engine);
     leave_broker(value);

@@ -136,6 +136,28 @@ std::vector<CanaryInfo> storage_canaries() {
   };
 }
 
+/// Bugs of gateways and of JetStream.
+std::vector<CanaryInfo> gateway_canaries() {
+  using enum Violation;
+  return {
+      {Canary::condition_ignored,
+       "condition-ignored",
+       "JetStream stores an append although its condition fails",
+       {duplicate},
+       Workload::gateway},
+      {Canary::stream_loses_append,
+       "stream-loses-append",
+       "JetStream forgets a message that it has acknowledged",
+       {lost, two_values},
+       Workload::gateway},
+      {Canary::old_commit_ignored,
+       "old-commit-ignored",
+       "a gateway overlooks the offsets that old gateways have committed",
+       {offset_back},
+       Workload::gateway},
+  };
+}
+
 std::vector<CanaryInfo> joined(std::vector<CanaryInfo> first, std::vector<CanaryInfo> second) {
   for (CanaryInfo& info : second) first.push_back(std::move(info));
   return first;
@@ -144,8 +166,8 @@ std::vector<CanaryInfo> joined(std::vector<CanaryInfo> first, std::vector<Canary
 }  // namespace
 
 const std::vector<CanaryInfo>& all_canaries() {
-  static const std::vector<CanaryInfo> canaries =
-      joined(joined(broker_canaries(), storage_canaries()), group_canaries());
+  static const std::vector<CanaryInfo> canaries = joined(
+      joined(broker_canaries(), storage_canaries()), joined(group_canaries(), gateway_canaries()));
   return canaries;
 }
 

@@ -23,30 +23,33 @@ namespace weir::sim {
 
 enum class Canary : std::uint8_t {
   none,
-  ack_without_commit,  // a produce is answered and forgotten
-  ack_on_time_out,     // a commit that did not end is answered as done
-  no_idempotence,      // producer ids are dropped, so retries append again
-  create_wins_twice,   // the log says "won" to a writer that came second
-  log_loses_entry,     // the newest entry is gone after all brokers have died
-  stale_log_reads,     // the log says "absent" of an entry that was answered before
-  wrong_segment,       // the store returns the bytes of another segment
-  damaged_segment,     // the store returns a wrong byte
-  shifted_offsets,     // a broker stamps offsets that are off by one
-  changed_record,      // a broker changes a byte and repairs the checksum
-  skipped_batch,       // a broker leaves out a batch of an answer
-  state_drifts,        // one broker's state differs
-  early_truncation,    // log entries are removed before the floor is published
-  careless_collector,  // what nothing names is deleted whatever its age
-  merge_unguarded,     // a merge replaces more than it has read
-  value_dropped,       // compaction drops the latest value of a key
-  value_resurrected,   // a broker shows a record again that compaction has dropped
-  clean_unread,        // a compaction calls clean what it has not read
-  tombstone_dropped,   // tombstones go before delete.retention.ms
-  store_stays_down,    // the store does not come back after the last fault
-  expire_unguarded,    // members are expired over signs of life that came meanwhile
-  commit_unguarded,    // commits land whatever their generation
-  revoke_unawaited,    // partitions are given on before their owner gave them up
-  torn_commit,         // an offset lands without its metadata
+  ack_without_commit,   // a produce is answered and forgotten
+  ack_on_time_out,      // a commit that did not end is answered as done
+  no_idempotence,       // producer ids are dropped, so retries append again
+  create_wins_twice,    // the log says "won" to a writer that came second
+  log_loses_entry,      // the newest entry is gone after all brokers have died
+  stale_log_reads,      // the log says "absent" of an entry that was answered before
+  wrong_segment,        // the store returns the bytes of another segment
+  damaged_segment,      // the store returns a wrong byte
+  shifted_offsets,      // a broker stamps offsets that are off by one
+  changed_record,       // a broker changes a byte and repairs the checksum
+  skipped_batch,        // a broker leaves out a batch of an answer
+  state_drifts,         // one broker's state differs
+  early_truncation,     // log entries are removed before the floor is published
+  careless_collector,   // what nothing names is deleted whatever its age
+  merge_unguarded,      // a merge replaces more than it has read
+  value_dropped,        // compaction drops the latest value of a key
+  value_resurrected,    // a broker shows a record again that compaction has dropped
+  clean_unread,         // a compaction calls clean what it has not read
+  tombstone_dropped,    // tombstones go before delete.retention.ms
+  store_stays_down,     // the store does not come back after the last fault
+  expire_unguarded,     // members are expired over signs of life that came meanwhile
+  commit_unguarded,     // commits land whatever their generation
+  revoke_unawaited,     // partitions are given on before their owner gave them up
+  torn_commit,          // an offset lands without its metadata
+  condition_ignored,    // JetStream stores an append although its condition fails
+  stream_loses_append,  // JetStream forgets a message that it has acknowledged
+  old_commit_ignored,   // a gateway does not look into the offsets bucket
 };
 
 enum class Workload : std::uint8_t;

@@ -7,11 +7,6 @@
 
 namespace weir::sim {
 
-namespace {
-/// The most that a drifting clock gains between two readings.
-constexpr std::int64_t kClockGainMs = 1'000;
-}  // namespace
-
 void Checker::report(Violation kind, std::string text) {
   auto same = std::count_if(findings_.begin(), findings_.end(),
                             [kind](const Finding& finding) { return finding.kind == kind; });
@@ -23,9 +18,7 @@ std::string Checker::name_of(PartitionRef at) const {
 }
 
 std::string Checker::name_of(Cell cell) const {
-  return cell.stream == kNobody
-             ? "nothing"
-             : "record " + std::to_string(cell.stream) + "/" + std::to_string(cell.number);
+  return "record " + std::to_string(cell.stream) + "/" + std::to_string(cell.number);
 }
 
 StreamId Checker::add_stream(PartitionRef at, Retries retries) {
@@ -71,14 +64,9 @@ void Checker::refused_next(const Run& run, std::string_view why) {
 }
 
 void Checker::place(Log& log, PartitionRef at, Offset offset, Cell cell, std::string_view who) {
-  auto index = static_cast<std::size_t>(offset.value);
-  if (log.cells.size() <= index) log.cells.resize(index + 1);
-  Cell& there = log.cells[index];
-  cell.read = cell.read || there.read;
-  if (there.stream == kNobody) {
-    there = cell;
-  } else if (there.stream == cell.stream && there.number == cell.number) {
-    there.read = cell.read;
+  Cell& there = log.cells.try_emplace(offset, cell).first->second;
+  if (there.stream == cell.stream && there.number == cell.number) {
+    there.read = there.read || cell.read;
   } else {
     report(Violation::two_values, std::string(who) + ": offset " + std::to_string(offset.value) +
                                       " of " + name_of(at) + " holds " + name_of(cell) +
@@ -88,7 +76,7 @@ void Checker::place(Log& log, PartitionRef at, Offset offset, Cell cell, std::st
 
 void Checker::polled(const Poll& poll) {
   Log& log = log_of(poll.at);
-  bool dense = !log.compacted.drops();
+  const bool dense = !log.compacted.drops() && !with_gaps_.contains(poll.at.topic);
   std::optional<Offset> previous;
   std::string where = poll.reader + " at " + name_of(poll.at);
   for (const Seen& seen : poll.records) {
@@ -125,7 +113,28 @@ void Checker::polled(const Poll& poll) {
     report(Violation::skipping_poll, where + ": behind the last record, " +
                                          std::to_string(previous->value) + ", follows " +
                                          std::to_string(next.value));
-  if (!dense) take_poll(log, poll);
+  if (log.compacted.drops())
+    take_poll(log, poll);
+  else if (!dense)
+    take_gaps(log, poll);
+}
+
+void Checker::take_gaps(Log& log, const Poll& poll) {
+  Offset from = poll.asked;
+  auto pass_to = [&](Offset to) {
+    if (to > from) log.gaps[from] = std::max(log.gaps[from], to);
+  };
+  for (const Seen& seen : poll.records) {
+    pass_to(seen.offset);
+    from = std::max(from, seen.offset.next());
+  }
+  pass_to(poll.next);
+}
+
+std::uint64_t Checker::gaps() const {
+  std::uint64_t count = 0;
+  for (const auto& [at, log] : logs_) count += log.gaps.size();
+  return count;
 }
 
 void Checker::batch_seen(PartitionRef at, const SeenBatch& batch, std::string_view who) {
@@ -134,18 +143,6 @@ void Checker::batch_seen(PartitionRef at, const SeenBatch& batch, std::string_vi
     report(Violation::two_values, std::string(who) + ": the batch at offset " +
                                       std::to_string(batch.base.value) + " of " + name_of(at) +
                                       " has other bytes than before");
-}
-
-/// What a reader of a compacted partition did not find.
-void Checker::take_poll(Log& log, const Poll& poll) {
-  Offset from = poll.asked;
-  for (const Seen& seen : poll.records) {
-    log.compacted.missing(from, seen.offset, records_sent_, poll.now_ms);
-    from = std::max(from, seen.offset.next());
-    if (poll.final) log.compacted.present(seen.offset);
-  }
-  log.compacted.missing(from, poll.next, records_sent_, poll.now_ms);
-  log.committed_end = std::max(log.committed_end, poll.next);
 }
 
 Checker::Known Checker::known(PartitionRef at) const {
@@ -166,22 +163,22 @@ void Checker::start_seen(PartitionRef at, Offset start, std::uint64_t bytes_left
   auto rule = retention_.find(at.topic);
   if (start <= log.start_max || rule == retention_.end()) return;
   const Retention& retention = rule->second;
+  const bool over_gap = with_gaps_.contains(at.topic) &&
+                        log.cells.lower_bound(log.start_max) == log.cells.lower_bound(start);
   // What is left may have been compacted since.
-  if (retention.bytes >= 0 && !compacted_.contains(at.topic) &&
+  if (retention.bytes >= 0 && !compacted_.contains(at.topic) && !over_gap &&
       bytes_left < static_cast<std::uint64_t>(retention.bytes))
     report(Violation::lost,
            name_of(at) + " has only " + std::to_string(bytes_left) + " bytes left after retention");
-  for (auto i = static_cast<std::size_t>(log.start_max.value);
-       retention.ms >= 0 && i < static_cast<std::size_t>(start.value) && i < log.cells.size();
-       ++i) {
-    Cell cell = log.cells[i];
-    if (cell.stream == kNobody) continue;
+  for (auto it = log.cells.lower_bound(log.start_max);
+       retention.ms >= 0 && it != log.cells.end() && it->first < start; ++it) {
+    const auto [offset, cell] = *it;
     std::int64_t age = now_ms - streams_[cell.stream].records[cell.number].keyed.timestamp_ms;
     if (age + clock_most_ms_ + kClockGainMs >= retention.ms) continue;
     if (compacted_.contains(at.topic))
-      log.compacted.cut(Offset(static_cast<std::int64_t>(i)), records_sent_, now_ms);
+      log.compacted.cut(offset, records_sent_, now_ms);
     else
-      report(Violation::lost, name_of(at) + " lost offset " + std::to_string(i) +
+      report(Violation::lost, name_of(at) + " lost offset " + std::to_string(offset.value) +
                                   " at the age of " + std::to_string(age) + " ms");
   }
   log.start_max = start;
@@ -191,6 +188,12 @@ void Checker::refused_range(PartitionRef at, Offset asked, Known before, std::st
   if (refresh_starts_) refresh_starts_();
   // What was asked to be deleted meanwhile may be gone by now.
   if (asked < known(at).start_max || asked > before.end_min || !topic_exists(at.topic)) return;
+  // The start may have moved on over offsets that nobody has used.
+  if (with_gaps_.contains(at.topic)) {
+    Log& log = logs_[at];
+    log.gaps[log.start_max] = std::max(log.gaps[log.start_max], asked.next());
+    if (asked < before.end_min) return;
+  }
   report(Violation::stale_refusal, std::string(who) + ": offset " + std::to_string(asked.value) +
                                        " of " + name_of(at) +
                                        " is said to be out of range; committed up to " +
@@ -213,6 +216,11 @@ void Checker::answered_end(PartitionRef at, Offset end, Known before, std::strin
 bool Checker::topic_exists(TopicId topic) const {
   auto found = topics_.find(topic);
   return found != topics_.end() && found->second;
+}
+
+void Checker::begins_at(PartitionRef at, Offset first) {
+  Log& log = logs_[at];
+  log.first = log.start_max = first;
 }
 
 void Checker::deletion_asked(PartitionRef at, Offset to) {
@@ -238,7 +246,9 @@ void Checker::ended(PartitionRef at, Offset start, Offset end, Offset compacted_
     report(Violation::two_values, name_of(at) + " ends differently on two brokers");
   log.start = start;
   log.end = end;
-  if (start > log.start_max)
+  if (start > log.start_max && with_gaps_.contains(at.topic))
+    log.gaps[log.start_max] = std::max(log.gaps[log.start_max], start);
+  else if (start > log.start_max)
     report(Violation::lost, name_of(at) + " starts at " + std::to_string(start.value) +
                                 "; nobody asked for more than " +
                                 std::to_string(log.start_max.value));
@@ -250,34 +260,51 @@ void Checker::finish_log(PartitionRef at, const Log& log) {
     report(Violation::lost, name_of(at) + " was not there at the end");
     return;
   }
-  auto end = static_cast<std::size_t>(log.end->value);
-  bool dense = !log.compacted.drops();
-  for (auto i = static_cast<std::size_t>(log.start->value); dense && i < end; ++i)
-    if (i >= log.cells.size() || !log.cells[i].read)
-      report(Violation::hole, name_of(at) + ": nobody could read offset " + std::to_string(i));
-  for (std::size_t i = end; i < log.cells.size(); ++i) {
-    Cell cell = log.cells[i];
-    if (cell.stream == kNobody) continue;
+  const auto beyond = log.cells.lower_bound(*log.end);
+  for (auto it = beyond; it != log.cells.end(); ++it) {
+    const auto [offset, cell] = *it;
     bool acknowledged = streams_[cell.stream].records[cell.number].acknowledged;
     report(acknowledged ? Violation::lost : Violation::withdrawn,
-           name_of(at) + " ends at " + std::to_string(end) + "; offset " + std::to_string(i) +
-               " held " + name_of(cell));
+           name_of(at) + " ends at " + std::to_string(log.end->value) + "; offset " +
+               std::to_string(offset.value) + " held " + name_of(cell));
   }
+  if (!log.compacted.drops()) finish_gaps(at, log);
   finish_order(at, log);
+}
+
+void Checker::finish_gaps(PartitionRef at, const Log& log) {
+  auto hole = [&](Offset offset) {
+    report(Violation::hole,
+           name_of(at) + ": nobody could read offset " + std::to_string(offset.value));
+  };
+  const bool dense = !with_gaps_.contains(at.topic);
+  Offset expected = *log.start;
+  for (auto it = log.cells.lower_bound(expected); it != log.cells.end() && it->first < *log.end;
+       ++it) {
+    if (dense && it->first != expected) hole(expected);
+    if (!it->second.read) hole(it->first);
+    expected = it->first.next();
+  }
+  if (dense && expected < *log.end) hole(expected);
+  for (const auto& [from, to] : log.gaps) {
+    const auto found = log.cells.lower_bound(from);
+    if (found == log.cells.end() || found->first >= to) continue;
+    report(Violation::skipping_poll, name_of(at) + ": an answer or the start passed over offset " +
+                                         std::to_string(found->first.value) + ", which held " +
+                                         name_of(found->second));
+  }
 }
 
 void Checker::finish_order(PartitionRef at, const Log& log) {
   std::map<StreamId, std::uint32_t> last;
-  for (std::size_t i = 0; i < log.cells.size(); ++i) {
-    Cell cell = log.cells[i];
-    if (cell.stream == kNobody) continue;
+  for (const auto& [offset, cell] : log.cells) {
     const Stream& stream = streams_[cell.stream];
-    if (stream.retries == Retries::plain) continue;
+    if (stream.retries == Retries::plain || stream.retries == Retries::unordered) continue;
     // What was given up may still be on its way when its producer goes on elsewhere.
     if (stream.retries == Retries::none && !stream.records[cell.number].acknowledged) continue;
     auto [it, first] = last.try_emplace(cell.stream, cell.number);
     if (first) continue;
-    std::string where = "offset " + std::to_string(i) + " of " + name_of(at) + ": ";
+    std::string where = "offset " + std::to_string(offset.value) + " of " + name_of(at) + ": ";
     if (cell.number == it->second)
       report(Violation::duplicate, where + name_of(cell) + " again");
     else if (cell.number < it->second)
@@ -297,12 +324,11 @@ void Checker::finish_streams() {
     std::int64_t start = log.start.value_or(Offset(0)).value;
     // In a compacted log, any record may be gone before anybody saw it.
     if (log.compacted.drops()) start = log.end.value_or(Offset(start)).value;
-    for (std::size_t i = 0; i < log.cells.size(); ++i) {
-      if (log.cells[i].stream == kNobody) continue;
-      ++counts[log.cells[i].stream][log.cells[i].number];
-      if (static_cast<std::int64_t>(i) < start) ++seen_below_start;
+    for (const auto& [offset, cell] : log.cells) {
+      ++counts[cell.stream][cell.number];
+      if (offset.value < start) ++seen_below_start;
     }
-    unread[at] = start - seen_below_start;
+    unread[at] = start - log.first.value - seen_below_start;
   }
   for (std::size_t s = 0; s < streams_.size(); ++s) {
     const Stream& stream = streams_[s];
@@ -318,47 +344,6 @@ void Checker::finish_streams() {
     }
   }
   finish_compacted(counts);
-}
-
-void Checker::report_compacted(PartitionRef at, CompactedView::Fault fault, Offset where) {
-  using Fault = CompactedView::Fault;
-  std::string text = name_of(at) + ": offset " + std::to_string(where.value);
-  switch (fault) {
-    case Fault::value_gone:
-      return report(Violation::lost, text + " held the latest value of its key and is gone");
-    case Fault::tombstone_gone:
-      return report(Violation::tombstone_gone, text + " held a young tombstone and is gone");
-    case Fault::came_back:
-      return report(Violation::resurrected, text + " was gone and is there again");
-    case Fault::stale_value:
-      return report(Violation::resurrected,
-                    text + " is there although a later record of its key is gone");
-    case Fault::twice:
-      return report(Violation::uncompacted,
-                    text + " is there although a later record of its key is clean, too");
-  }
-}
-
-void Checker::finish_compacted(const std::vector<std::vector<std::uint32_t>>& counts) {
-  for (const auto& [at, log] : logs_) {
-    if (!log.compacted.drops() || !topic_exists(at.topic) || !log.end) continue;
-    std::vector<KeyedRecord> elsewhere;
-    for (std::size_t s = 0; s < streams_.size(); ++s)
-      for (std::size_t n = 0; streams_[s].at == at && n < streams_[s].records.size(); ++n)
-        // Without sequences a retry may have put it there once more, unseen.
-        if (counts[s][n] == 0 || streams_[s].retries == Retries::plain)
-          elsewhere.push_back(streams_[s].records[n].keyed);
-    auto record = [&log, this](Offset offset) -> std::optional<KeyedRecord> {
-      auto index = static_cast<std::size_t>(offset.value);
-      if (index >= log.cells.size() || log.cells[index].stream == kNobody) return std::nullopt;
-      return streams_[log.cells[index].stream].records[log.cells[index].number].keyed;
-    };
-    // A delete horizon may be set by the slowest clock, and be over by the fastest.
-    log.compacted.finish(record, elsewhere, clock_most_ms_ - clock_least_ms_ + kClockGainMs,
-                         [&, ref = at](CompactedView::Fault fault, Offset where) {
-                           report_compacted(ref, fault, where);
-                         });
-  }
 }
 
 void Checker::finish() {

@@ -15,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +57,7 @@ enum class Retries : std::uint8_t {
   idempotent,  // sends it again with its sequence: each record once, and in order
   plain,       // sends it again: at least once
   none,        // gives it up: at most once, and in order as far as it was acknowledged
+  unordered,   // gives it up: at most once, in any order
 };
 
 class Checker {
@@ -107,6 +109,8 @@ class Checker {
   /// From now on the topic may be gone.
   void topic_deletion_asked(TopicId topic) { topics_[topic] = false; }
   bool topic_exists(TopicId topic) const;
+  /// The first record of a partition that weir has taken over has this offset.
+  void begins_at(PartitionRef at, Offset first);
   /// From now on everything before `to` may be gone.
   void deletion_asked(PartitionRef at, Offset to);
 
@@ -131,6 +135,11 @@ class Checker {
   void compaction_asked(TopicId topic, std::int64_t delete_retention_ms);
   bool may_be_compacted(PartitionRef at) const { return compacted_.contains(at.topic); }
 
+  /// Some offsets of the topic may stay unused. An answer may pass over these, and over no others.
+  void allow_gaps(TopicId topic) { with_gaps_.insert(topic); }
+  /// Counts the runs of offsets that answers have passed over.
+  std::uint64_t gaps() const;
+
   // Reports the digest of a broker's state at a position.
   void digest(std::string_view broker, Position at, Hash128 digest);
   void report(Violation kind, std::string text);
@@ -146,9 +155,10 @@ class Checker {
   std::uint64_t records_read() const { return records_read_; }
 
  private:
-  static constexpr StreamId kNobody = ~StreamId{0};
+  /// The most that a drifting clock gains between two readings.
+  static constexpr std::int64_t kClockGainMs = 1'000;
   struct Cell {
-    StreamId stream = kNobody;
+    StreamId stream = 0;
     std::uint32_t number = 0;
     /// Whether a reader saw the record; an answer to a producer fills a cell, too.
     bool read = false;
@@ -164,8 +174,11 @@ class Checker {
     std::vector<Record> records;
   };
   struct Log {
-    std::vector<Cell> cells;
+    std::map<Offset, Cell> cells;
+    /// Answers have passed over the offsets from each key up to its value.
+    std::map<Offset, Offset> gaps;
     std::map<Offset, std::uint64_t> batch_hashes;
+    Offset first{0};
     Offset start_max{0};
     Offset committed_end{0};
     std::optional<Offset> start;
@@ -174,12 +187,14 @@ class Checker {
   };
   void place(Log& log, PartitionRef at, Offset offset, Cell cell, std::string_view who);
   void finish_log(PartitionRef at, const Log& log);
+  void finish_gaps(PartitionRef at, const Log& log);
   void finish_order(PartitionRef at, const Log& log);
   void finish_streams();
   /// `counts`: per stream and record, how often it stands in its log.
   void finish_compacted(const std::vector<std::vector<std::uint32_t>>& counts);
   void report_compacted(PartitionRef at, CompactedView::Fault fault, Offset where);
   void take_poll(Log& log, const Poll& poll);
+  static void take_gaps(Log& log, const Poll& poll);
   Log& log_of(PartitionRef at);
   std::string name_of(PartitionRef at) const;
   std::string name_of(Cell cell) const;
@@ -188,6 +203,7 @@ class Checker {
   std::map<PartitionRef, Log> logs_;
   std::map<TopicId, bool> topics_;
   std::map<TopicId, Retention> retention_;
+  std::set<TopicId> with_gaps_;
   /// Topics that may be compacted, with their delete.retention.ms.
   std::map<TopicId, std::int64_t> compacted_;
   /// The range of clock offsets among brokers whose clocks are about right; the clients' offset is

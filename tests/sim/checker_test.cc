@@ -52,6 +52,30 @@ TEST_F(CheckerTest, is_content_with_a_right_history) {
   expect({});
 }
 
+TEST_F(CheckerTest, lets_an_answer_pass_over_unused_offsets_where_there_may_be_gaps) {
+  constexpr std::int64_t kHuge = 8'800'000'000'000'000'000;
+  checker_.allow_gaps(at_.topic);
+  poll(0, {seen(0, 0), seen(5, 1)});
+  poll(6, {seen(kHuge, 2)});
+  end(0, kHuge + 1);
+  expect({});
+}
+
+TEST_F(CheckerTest, finds_a_record_in_what_an_answer_passed_over) {
+  checker_.allow_gaps(at_.topic);
+  poll(0, {seen(0, 0), seen(5, 2)});
+  poll(3, {seen(3, 1)});
+  end(0, 6);
+  expect({Violation::skipping_poll});
+}
+
+TEST_F(CheckerTest, does_not_take_a_lost_record_for_one_before_the_first_offset) {
+  checker_.begins_at(at_, Offset(100));
+  checker_.acknowledged({stream_, 0, 1}, Offset(-1));
+  end(100, 100);
+  expect({Violation::lost});
+}
+
 TEST_F(CheckerTest, finds_an_acknowledged_record_behind_the_end) {
   checker_.acknowledged({stream_, 0, 2}, Offset(0));
   poll(0, {seen(0, 0)});

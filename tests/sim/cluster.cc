@@ -5,6 +5,8 @@
 
 #include "rt/sim/disk.h"
 #include "state/limits.h"
+#include "tests/sim/gateway/nats_cluster.h"
+#include "tests/sim/gateway/process.h"
 #include "tests/sim/limits.h"
 #include "tests/sim/process.h"
 
@@ -16,6 +18,8 @@ std::string_view to_string(Backend backend) {
     case Backend::object_log: return "object";
     case Backend::files: return "files";
     case Backend::s3: return "s3";
+    case Backend::jetstream_log: return "log on JetStream";
+    case Backend::gateway: return "gateways";
   }
   return "?";
 }
@@ -30,6 +34,8 @@ Cluster::Cluster(rt::sim::SimWorld& world, Checker& checker, ClusterOptions opti
       shared_store_(store_, options_.canary, world.random()),
       bucket_(shared_store_) {
   bucket_.flaws() = options_.flaws;
+  if (options_.backend == Backend::jetstream_log || has_gateways())
+    nats_ = std::make_unique<NatsCluster>(world, options_);
   for (std::size_t i = 0; i < options_.brokers; ++i)
     brokers_.emplace_back().host = "b" + std::to_string(i + 1);
 }
@@ -68,6 +74,15 @@ void Cluster::start(std::size_t index) {
                   static_cast<std::int64_t>(random.below(kClockRatePpmMax - kClockRatePpmMin))
             : 1'000'000;
   broker.node = &world_.start_node(node_options);
+  broker.process = &make_process(index);
+  ++broker.generation;
+  broker.inspected.reset();
+  broker.node->spawn(broker.process->run());
+}
+
+Process& Cluster::make_process(std::size_t index) {
+  rt::sim::SimNode& node = *brokers_[index].node;
+  if (has_gateways()) return make_gateway(node, *this, engine_options(index));
   bool in_log = options_.canary != Canary::none && options_.backend == Backend::memory_log;
   commitlog::CommitLog& log = in_log ? static_cast<commitlog::CommitLog&>(canary_log_)
                                      : static_cast<commitlog::CommitLog&>(log_);
@@ -76,18 +91,19 @@ void Cluster::start(std::size_t index) {
                                .bucket = bucket_,
                                .weather = weather_,
                                .messages = messages_,
-                               .checker = checker_};
-  broker.process =
-      &broker.node->make<BrokerProcess>(*broker.node, shared, options_, engine_options(index));
-  ++broker.generation;
-  broker.inspected.reset();
-  broker.node->spawn(broker.process->run());
+                               .checker = checker_,
+                               .nats = nats_.get()};
+  return node.make<BrokerProcess>(node, shared, options_, engine_options(index));
 }
 
-engine::ClusterEngine* Cluster::serving(std::size_t index) {
+api::Engine* Cluster::serving_engine(std::size_t index) {
   Broker& broker = brokers_[index];
   bool serves = broker.process != nullptr && broker.process->serving();
   return serves ? broker.process->engine() : nullptr;
+}
+
+engine::ClusterEngine* Cluster::serving(std::size_t index) {
+  return has_gateways() ? nullptr : static_cast<engine::ClusterEngine*>(serving_engine(index));
 }
 
 bool Cluster::paused(std::size_t broker) const {
@@ -148,7 +164,7 @@ void Cluster::vanish(std::size_t index) {
 
 void Cluster::stop(std::size_t index, Duration bound) {
   Broker& broker = brokers_[index];
-  if (serving(index) == nullptr || broker.node->paused()) return kill(index);
+  if (serving_engine(index) == nullptr || broker.node->paused()) return kill(index);
   inspect(broker);
   broker.node->spawn(broker.process->stop(broker.node->loop().now() + bound / 2));
   std::uint64_t generation = broker.generation;
@@ -184,7 +200,7 @@ void Cluster::lose_power() {
 
 bool Cluster::all_ready() {
   for (std::size_t i = 0; i < size(); ++i)
-    if (!serving(i) || !serving(i)->ready()) return false;
+    if (!serving_engine(i) || serving_engine(i)->not_ready_reason()) return false;
   return true;
 }
 
@@ -238,10 +254,13 @@ void Cluster::inspect() {
 
 void Cluster::inspect(Broker& broker) {
   if (!broker.process || !broker.process->engine()) return;
-  const auto& state = static_cast<const state::State&>(broker.process->engine()->catalog());
-  const std::string& halted = broker.process->engine()->follower().halted();
+  const state::State& state = broker.process->follower().state();
+  const std::string& halted = broker.process->follower().halted();
   if (!halted.empty()) checker_.report(Violation::halted, broker.host + ": " + halted);
-  if (true_clock_)
+  // On JetStream the server removes old records, by its own clock and without an entry in the log.
+  if (has_gateways())
+    report_starts(broker.process->engine()->catalog());
+  else if (true_clock_)
     checker_.clock_seen(broker.process->engine()->loop().wall_now().value -
                         true_clock_->wall_now().value);
   std::optional<Position> at = state.position();
@@ -255,7 +274,7 @@ void Cluster::inspect(Broker& broker) {
     checker_.digest(broker.host, p, *digest);
   }
   broker.inspected = *at;
-  report_starts(state);
+  if (!has_gateways()) report_starts(state);
   // At level 1 a large step back overwrites the marks before it.
   const bool marks_last =
       state.level() >= state::kLevel2 || -options_.start_clock_error / 1ms < state::kClockStepMaxMs;
@@ -264,14 +283,18 @@ void Cluster::inspect(Broker& broker) {
     right_time_marked_ = true;
 }
 
-void Cluster::report_starts(const state::State& state) {
+void Cluster::report_starts(const api::Catalog& catalog) {
   if (!true_clock_) return;
   for (const auto& [id, retention] : checker_.retention()) {
-    const api::TopicInfo* topic = state.topic(id);
+    const api::TopicInfo* topic = catalog.topic(id);
     for (std::int32_t p = 0; topic && p < topic->partitions; ++p) {
       PartitionRef at{id, PartitionIndex(p)};
-      auto info = state.partition(at);
-      if (info) checker_.start_seen(at, info->start, info->bytes, true_clock_->wall_now().value);
+      auto info = catalog.partition(at);
+      if (!info || info->start <= checker_.known(at).start_max) continue;
+      const std::uint64_t bytes = has_gateways()
+                                      ? nats_->bytes_with_one_more(partition_stream(topic->name, p))
+                                      : info->bytes;
+      checker_.start_seen(at, info->start, bytes, true_clock_->wall_now().value);
     }
   }
 }

@@ -4,7 +4,8 @@
 // A broker process is an engine with its own view of the storage. It may be killed at any instant
 // and is started again by the nemesis, or after a while by itself when its start fails. Two kinds
 // of storage: in memory, behind weather (and with `s3` behind the real driver), or files on one
-// simulated machine, whose faults are those of the disk.
+// simulated machine, whose faults are those of the disk. A model of JetStream may hold the log, or
+// everything; in that case the brokers are gateways.
 #pragma once
 
 #include <memory>
@@ -26,7 +27,7 @@
 
 namespace weir::sim {
 
-enum class Backend : std::uint8_t { memory_log, object_log, files, s3 };
+enum class Backend : std::uint8_t { memory_log, object_log, files, s3, jetstream_log, gateway };
 std::string_view to_string(Backend backend);
 
 struct ClusterOptions {
@@ -65,7 +66,8 @@ class Waiting {
   virtual void fail_with(Error error) = 0;
 };
 
-class BrokerProcess;
+class NatsCluster;
+class Process;
 
 class Cluster {
  public:
@@ -82,6 +84,9 @@ class Cluster {
   Teamwork teamwork() const;
   Tally tally() const;
   S3Bucket& bucket() { return bucket_; }
+  /// This is null unless the back end is one of the two on JetStream.
+  NatsCluster* nats() { return nats_.get(); }
+  bool has_gateways() const { return options_.backend == Backend::gateway; }
   /// Adds an event to the trace, and to the log lines.
   void note(const char* what, std::uint64_t value);
   CanaryAnswers& answers() { return answers_; }
@@ -105,6 +110,8 @@ class Cluster {
   bool paused(std::size_t broker) const;
   rt::sim::SimNode* node(std::size_t broker) { return brokers_[broker].node; }
   /// The engine, once it serves; else null.
+  api::Engine* serving_engine(std::size_t broker);
+  /// The same with all its parts, unless the broker is a gateway.
   engine::ClusterEngine* serving(std::size_t broker);
   bool all_ready();
   std::optional<Error> start_failure(std::size_t broker) const;
@@ -140,7 +147,7 @@ class Cluster {
   struct Broker {
     std::string host;
     rt::sim::SimNode* node = nullptr;
-    BrokerProcess* process = nullptr;
+    Process* process = nullptr;
     std::uint64_t generation = 0;
     MonoTime started;
     Duration clock_error{};
@@ -151,10 +158,11 @@ class Cluster {
     std::vector<std::weak_ptr<Waiting>> waiting;
   };
   void inspect(Broker& broker);
-  void report_starts(const state::State& state);
+  void report_starts(const api::Catalog& catalog);
   /// Keeps the counts of the broker's process, which is about to end.
   void retire(Broker& broker);
   void gone(Broker& broker, bool silently);
+  Process& make_process(std::size_t index);
   engine::Options engine_options(std::size_t index) const;
 
   rt::sim::SimWorld& world_;
@@ -172,6 +180,7 @@ class Cluster {
   CanaryLog canary_log_;
   CanaryStore shared_store_;
   S3Bucket bucket_;
+  std::unique_ptr<NatsCluster> nats_;
   std::vector<Broker> brokers_;
 };
 

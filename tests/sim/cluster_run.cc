@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tests/sim/gateway/nats_cluster.h"
 #include "tests/sim/maintenance.h"
 #include "tests/sim/maintenance_canaries.h"
 #include "tests/sim/set_up.h"
@@ -40,7 +41,7 @@ rt::Task<void> create_into(Caller& caller, api::NewTopic topic, std::optional<To
 
 rt::Task<void> read_members(Caller& caller, std::size_t broker, BrokerView& out) {
   for (;;) {
-    Request<BrokerView> request = [](engine::ClusterEngine& engine) {
+    Request<BrokerView> request = [](api::Engine& engine) {
       return view_after_barrier(engine, {}, 4s);
     };
     auto view = co_await caller.call<BrokerView>(broker, std::move(request), 4s);
@@ -57,6 +58,7 @@ rt::Task<void> read_members(Caller& caller, std::size_t broker, BrokerView& out)
 ClusterRun::ClusterRun(const RunOptions& options) : options_(options), world_(options.seed) {
   cluster_ = std::make_unique<Cluster>(world_, checker_, draw_cluster(options, world_.random()));
   set_up_ = to_text(cluster_->options());
+  if (cluster_->nats()) set_up_ += ", " + cluster_->nats()->describe();
   nemesis_ = std::make_unique<Nemesis>(*cluster_);
 }
 
@@ -173,10 +175,13 @@ void ClusterRun::begin() {
   if (options_.workload == Workload::weather) found_with_late_clock();
   for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->start(i);
   clients_ = &world_.start_node({.host = "clients"});
-  Topics& topics = clients_->make<Topics>();
+  begin_work(clients_->make<Topics>());
+}
+
+void ClusterRun::begin_work(Topics& topics) {
   admin_caller_ = &clients_->make<Caller>(*cluster_, *clients_);
   admin_ = &clients_->make<Admin>(*admin_caller_, topics);
-  if (maintains()) {
+  if (maintains() || cluster_->has_gateways()) {
     admin_->use_retention();
     cluster_->set_true_clock(clients_->loop());
     checker_.set_start_refresher([this] { cluster_->inspect(); });
@@ -194,7 +199,9 @@ void ClusterRun::begin() {
     nemesis_->add_client_host(host);
   }
   add_readers();
-  if (options_.workload == Workload::groups || options_.workload == Workload::peers) add_group();
+  if (options_.workload == Workload::groups || options_.workload == Workload::peers ||
+      cluster_->nats())
+    add_group();
   if (options_.workload == Workload::weather) add_committer();
 }
 
@@ -250,7 +257,7 @@ void ClusterRun::check_members() {
   run_for(cluster_->options().engine.session_timeout * 3 + 10s);
   std::vector<NodeId> expected;
   for (std::size_t i = 0; i < cluster_->size(); ++i)
-    if (engine::ClusterEngine* engine = cluster_->serving(i)) expected.push_back(engine->node_id());
+    if (api::Engine* engine = cluster_->serving_engine(i)) expected.push_back(engine->node_id());
   std::sort(expected.begin(), expected.end());
   for (std::size_t i = 0; i < cluster_->size(); ++i) {
     // The task goes on if it does not end in time.
@@ -270,8 +277,8 @@ namespace {
 
 rt::Task<void> audit_on(Caller& caller, std::size_t broker, std::vector<Finding>& out) {
   auto retention = caller.cluster().checker().retention();
-  Request<std::vector<Finding>> request = [retention](engine::ClusterEngine& engine) {
-    return audit_storage(engine, retention);
+  Request<std::vector<Finding>> request = [retention, &caller, broker](api::Engine&) {
+    return audit_storage(*caller.cluster().serving(broker), retention);
   };
   auto answer = co_await caller.call<std::vector<Finding>>(broker, std::move(request), kTroubleMax);
   if (answer)
@@ -323,6 +330,16 @@ Report ClusterRun::report() {
         report.records_read += record.delivered ? 1 : 0;
       }
   }
+  if (NatsCluster* nats = cluster_->nats()) {
+    report.jetstream = nats->counts();
+    report.jetstream.add("group_commits", group_checker_.commits());
+    if (cluster_->has_gateways()) report.jetstream.add("gaps", checker_.gaps());
+    for (const auto& [kind, count] : nemesis_->by_kind()) {
+      std::string name = "fault_" + kind;
+      std::ranges::replace(name, ' ', '_');
+      report.jetstream.add(name, count);
+    }
+  }
   report.faults = nemesis_->faults();
   report.faults_by_kind = nemesis_->by_kind();
   if (cluster_->options().links) report.teamwork = teamwork_under_faults_;
@@ -338,32 +355,42 @@ Report ClusterRun::run() {
     run_transactions();
     return report();
   }
+  if (options_.workload == Workload::gateway) {
+    run_gateways();
+    return report();
+  }
   begin();
   const bool weather = options_.workload == Workload::weather;
   if (checker_.findings().empty() && weather && !cluster_->options().life) run_trial();
   if (!checker_.findings().empty()) return report();
   weather ? weather_storm() : struggle();
-  auto go_on = [this] { return checker_.findings().size() < kFindingsMax; };
-  if (go_on()) recover();
-  bool stuck = std::any_of(checker_.findings().begin(), checker_.findings().end(),
-                           [](const Finding& f) { return f.kind == Violation::stuck; });
-  if (go_on() && !stuck) {
+  if (checker_.findings().size() < kFindingsMax) recover();
+  if (may_conclude()) {
     if (!cluster_->options().life) check_members();
     if (options_.workload == Workload::peers) check_teamwork();
     if (maintains()) await_clean_store();
-    cluster_->let_live();
-    read_everything();
-    // Once more from the store alone.
-    for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->kill(i);
-    for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->start(i);
-    if (!run_while([this] { return !cluster_->all_ready(); }, kRecoveryMax))
-      checker_.report(Violation::stuck, "the brokers did not start again");
-    else
-      read_everything();
-    if (committer_) run_task(committer_->check(), kRecoveryMax);
-    checker_.finish();
+    conclude();
   }
   return report();
+}
+
+bool ClusterRun::may_conclude() const {
+  return checker_.findings().size() < kFindingsMax &&
+         std::ranges::count(checker_.findings(), Violation::stuck, &Finding::kind) == 0;
+}
+
+void ClusterRun::conclude() {
+  cluster_->let_live();
+  read_everything();
+  // Once more from the store alone.
+  for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->kill(i);
+  for (std::size_t i = 0; i < cluster_->size(); ++i) cluster_->start(i);
+  if (!run_while([this] { return !cluster_->all_ready(); }, kRecoveryMax))
+    checker_.report(Violation::stuck, "the brokers did not start again");
+  else
+    read_everything();
+  if (committer_) run_task(committer_->check(), kRecoveryMax);
+  checker_.finish();
 }
 
 }  // namespace weir::sim

@@ -31,6 +31,8 @@ class ClusterRun {
 
  private:
   void begin();
+  /// Makes the first topics and starts the clients that all workloads of records have.
+  void begin_work(Topics& topics);
   void struggle();
   /// Before the cluster is founded: a broker must refuse to start.
   void try_store_without_conditions();
@@ -40,9 +42,14 @@ class ClusterRun {
   void run_trial();
   void weather_storm();
   void recover();
+  /// Everything is read, and once more after all brokers have started anew.
+  void conclude();
+  bool may_conclude() const;
+  void run_gateways();
   void run_transactions();
   /// These and `expect` return whether the run is without findings so far.
-  bool settle_transactions(const std::vector<Service*>& writers, const std::vector<Client*>& copiers);
+  bool settle_transactions(const std::vector<Service*>& writers,
+                           const std::vector<Client*>& copiers);
   bool read_transactions();
   /// Reports that the cluster is stuck, unless something has `happened`.
   bool expect(bool happened, const std::string& what);
@@ -74,7 +81,7 @@ class ClusterRun {
   bool run_for(Duration time);
   bool maintains() const {
     return options_.workload == Workload::maintenance || options_.workload == Workload::weather ||
- options_.workload == Workload::peers;
+           options_.workload == Workload::peers || options_.workload == Workload::jetstream;
   }
   void tend();
   Report report();

@@ -13,7 +13,7 @@ using Offsets = Result<std::vector<std::int64_t>>;
 
 std::string group_of(std::int64_t offset) { return "committer-" + std::to_string(offset); }
 
-rt::Task<Offsets> read_offsets(engine::ClusterEngine& engine, std::vector<std::string> groups) {
+rt::Task<Offsets> read_offsets(api::Engine& engine, std::vector<std::string> groups) {
   WEIR_CO_TRY(co_await engine.barrier(engine.loop().now() + kTimeOut));
   std::vector<std::int64_t> offsets;
   for (const std::string& group : groups) {
@@ -36,7 +36,7 @@ rt::Task<void> Committer::run() {
 rt::Task<void> Committer::commit() {
   using Outcomes = std::vector<api::Outcome>;
   const Commit commit{next_offset_++, caller_.loop().now()};
-  Request<Outcomes> request = [at = at_, offset = commit.offset](engine::ClusterEngine& engine) {
+  Request<Outcomes> request = [at = at_, offset = commit.offset](api::Engine& engine) {
     return engine.offsets().commit_offsets({group_of(offset), "", std::nullopt, -1},
                                            {{at, offset, -1, ""}}, engine.loop().now() + kTimeOut);
   };
@@ -50,9 +50,7 @@ rt::Task<void> Committer::check() {
   std::vector<std::string> groups;
   groups.reserve(acknowledged_.size());
   for (const Commit& commit : acknowledged_) groups.push_back(group_of(commit.offset));
-  Request<Offsets> request = [groups](engine::ClusterEngine& engine) {
-    return read_offsets(engine, groups);
-  };
+  Request<Offsets> request = [groups](api::Engine& engine) { return read_offsets(engine, groups); };
   auto answer = co_await caller_.call<Offsets>(caller_.any_broker(), std::move(request), kTimeOut);
   if (!answer || !*answer) co_return;
   const Duration retention = caller_.cluster().options().engine.offsets_retention;

@@ -93,7 +93,7 @@ void ConsumerMember::refused(Refusal refusal) {
 }
 
 rt::Task<void> ConsumerMember::beat() {
-  Request<ConsumerHeartbeatAnswer> ask = [request = heartbeat()](engine::ClusterEngine& engine) {
+  Request<ConsumerHeartbeatAnswer> ask = [request = heartbeat()](api::Engine& engine) {
     return engine.consumer_groups().heartbeat(request, engine.loop().now() + kGroupCallMax);
   };
   const MonoTime sent = caller_.loop().now();
@@ -172,8 +172,7 @@ rt::Task<void> ConsumerMember::leave(bool temporary) {
   const bool is_member = epoch_ > 0;
   lose();
   if (!is_member) co_return;
-  Request<Outcome> ask = [id, temporary,
-                          settings = settings_of(options_)](engine::ClusterEngine& engine) {
+  Request<Outcome> ask = [id, temporary, settings = settings_of(options_)](api::Engine& engine) {
     return engine.consumer_groups().leave(id, temporary, settings,
                                           engine.loop().now() + kGroupCallMax);
   };

@@ -93,7 +93,7 @@ api::JoinRequest GroupMember::join_request() {
 }
 
 rt::Task<bool> GroupMember::join() {
-  Request<api::JoinAnswer> ask = [request = join_request()](engine::ClusterEngine& engine) {
+  Request<api::JoinAnswer> ask = [request = join_request()](api::Engine& engine) {
     return engine.groups().join(request, engine.loop().now() + kJoinTimeOut, nullptr);
   };
   auto answer = co_await work_.call<api::JoinAnswer>(std::move(ask), kJoinTimeOut);
@@ -113,7 +113,7 @@ rt::Task<bool> GroupMember::sync(const api::JoinAnswer& joined) {
   request.from = self();
   if (joined.leader == member_ && !joined.skip_assignment)
     request.assignments = assign(joined.members);
-  Request<api::SyncAnswer> ask = [request](engine::ClusterEngine& engine) {
+  Request<api::SyncAnswer> ask = [request](api::Engine& engine) {
     return engine.groups().sync(request, engine.loop().now() + kJoinTimeOut, nullptr);
   };
   auto answer = co_await work_.call<api::SyncAnswer>(std::move(ask), kJoinTimeOut);
@@ -132,7 +132,7 @@ rt::Task<bool> GroupMember::sync(const api::JoinAnswer& joined) {
 }
 
 rt::Task<bool> GroupMember::beat() {
-  Request<Outcome> ask = [id = self()](engine::ClusterEngine& engine) {
+  Request<Outcome> ask = [id = self()](api::Engine& engine) {
     return engine.groups().heartbeat(id, engine.loop().now() + kGroupCallMax);
   };
   const MonoTime sent = caller_.loop().now();
@@ -203,7 +203,7 @@ rt::Task<void> GroupMember::leave() {
   work_.give_up_all();
   if (member_.empty()) co_return;
   api::LeavingId id{member_, self().instance};
-  Request<std::vector<Outcome>> ask = [id](engine::ClusterEngine& engine) {
+  Request<std::vector<Outcome>> ask = [id](api::Engine& engine) {
     return engine.groups().leave(kGroupName, {id}, engine.loop().now() + kGroupCallMax);
   };
   co_await work_.call<std::vector<Outcome>>(std::move(ask), kGroupCallMax);

@@ -17,9 +17,10 @@ std::int64_t number_of(const std::string& text) {
   return number;
 }
 
-rt::Task<api::FetchedOffsets> read_committed(engine::ClusterEngine& engine,
-                                             api::OffsetsQuery query) {
+rt::Task<api::FetchedOffsets> read_committed(api::Engine& engine, api::OffsetsQuery query) {
   auto proved = co_await engine.barrier(engine.loop().now() + kGroupCallMax);
+  if (proved)
+    proved = co_await engine.offsets().refresh_offsets(query, engine.loop().now() + kGroupCallMax);
   if (!proved) {
     api::FetchedOffsets out;
     out.failure = proved.error();
@@ -41,7 +42,7 @@ rt::Task<bool> GroupWork::take(Self self, std::vector<std::int32_t> partitions) 
     before.push_back(checker_.known(p));
     query.partitions->push_back({options_.topic, PartitionIndex(p)});
   }
-  Request<api::FetchedOffsets> ask = [query](engine::ClusterEngine& engine) {
+  Request<api::FetchedOffsets> ask = [query](api::Engine& engine) {
     return read_committed(engine, query);
   };
   auto answer = co_await call<api::FetchedOffsets>(std::move(ask), kGroupCallMax);
@@ -77,7 +78,7 @@ rt::Task<GroupWork::Committed> GroupWork::commit(Self self, std::int32_t partiti
                                                progress.position + 1,
                                                -1,
                                                std::to_string(progress.output + 1)}};
-  Request<std::vector<Outcome>> ask = [id = self.id, offsets](engine::ClusterEngine& engine) {
+  Request<std::vector<Outcome>> ask = [id = self.id, offsets](api::Engine& engine) {
     return engine.offsets().commit_offsets(id, offsets, engine.loop().now() + kGroupCallMax);
   };
   auto answer = co_await call<std::vector<Outcome>>(std::move(ask), kGroupCallMax);

@@ -5,6 +5,7 @@
 #include "base/narrow.h"
 #include "rt/sim/disk.h"
 #include "rt/sim/fabric.h"
+#include "tests/sim/gateway/nats_cluster.h"
 
 namespace weir::sim {
 
@@ -21,6 +22,7 @@ void Nemesis::start_later(std::size_t broker, Duration after) {
 }
 
 Duration Nemesis::strike() {
+  if (cluster_.has_gateways() || (cluster_.nats() && random_.below(2) == 0)) return strike_nats();
   if (cluster_.options().links && random_.below(2) == 0) return strike_peers();
   bool files = cluster_.options().backend == Backend::files;
   if (!client_hosts_.empty() && random_.below(4) == 0) {
@@ -237,6 +239,7 @@ void Nemesis::mend() {
   cluster_.world().fabric().heal_all();
   cluster_.world().fabric().reset_links();
   cluster_.messages() = {};
+  if (cluster_.nats()) cluster_.nats()->mend();
   for (std::size_t i = 0; i < cluster_.size(); ++i) {
     cluster_.heal(i);
     cluster_.resume(i);

@@ -50,6 +50,9 @@ class Nemesis {
   void full_disk();
   /// Injects a fault between brokers that have links.
   Duration strike_peers();
+  /// Injects a fault of JetStream or of the way there, or, among gateways, of one of them.
+  Duration strike_nats();
+  void bad_nats();
   void bad_link();
   void split_brokers();
   void silence(std::size_t from, std::size_t to, Duration time);

@@ -5,9 +5,11 @@
 #include "api/peer_endpoint.h"
 #include "broker/handlers/handlers.h"
 #include "broker/server_options.h"
+#include "commitlog/nats/nats_log.h"
 #include "commitlog/object_log.h"
 #include "rt/sim/disk.h"
 #include "rt/sim/network.h"
+#include "tests/sim/gateway/nats_cluster.h"
 #include "tests/sim/limits.h"
 
 namespace weir::sim {
@@ -34,11 +36,10 @@ void SimLogger::write(LogLevel level, std::string_view event,
 
 BrokerProcess::BrokerProcess(rt::sim::SimNode& node, Shared shared, const ClusterOptions& options,
                              engine::Options engine_options)
-    : node_(node),
+    : Process(node, options.verbose),
       shared_(shared),
       options_(options),
       engine_options_(std::move(engine_options)),
-      logger_(node, options.verbose),
       cache_pool_("cache", options.cache_bytes),
       memory_(64u << 20, node.loop()),
       peers_(node.loop(), node.network()) {}
@@ -100,6 +101,18 @@ rt::Task<Result<void>> BrokerProcess::open_s3() {
   return s3_->probe();
 }
 
+rt::Task<Result<void>> BrokerProcess::open_jetstream() {
+  store_ = std::make_unique<FaultyStore>(shared_.store, node_, shared_.weather);
+  nats_ = NatsCluster::make_client(node_, logger_);
+  auto log = std::make_unique<commitlog::NatsLog>(
+      commitlog::NatsLog::Parts{*nats_, node_.random(), logger_},
+      nats::OwnStream{.name = "weir-log-sim", .replicas = shared_.nats->replicas()});
+  commitlog::NatsLog* opened = log.get();
+  log_ = std::move(log);
+  WEIR_CO_TRY(co_await persist([this](MonoTime deadline) { return nats_->connect(deadline); }));
+  co_return co_await persist([opened](MonoTime deadline) { return opened->start(deadline); });
+}
+
 void BrokerProcess::watch_room() {
   const std::uint64_t free = node_.world().disk(Cluster::kMachine).free_bytes();
   const std::size_t sharers = std::max<std::size_t>(1, engine_->catalog().brokers().size());
@@ -108,7 +121,7 @@ void BrokerProcess::watch_room() {
   node_.world().after(kRoomInterval, &node_, [this] { watch_room(); });
 }
 
-rt::Task<void> BrokerProcess::run() {
+rt::Task<void> Process::run() {
   const Result<void> started = co_await start();
   serving_ = started.has_value();
   if (started) co_return;
@@ -116,10 +129,28 @@ rt::Task<void> BrokerProcess::run() {
   failure_ = started.error();
 }
 
+rt::Task<Result<void>> Process::persist(std::function<rt::Task<Result<void>>(MonoTime)> step) {
+  Result<void> done = co_await step(node_.loop().now() + kStartMax);
+  while (!done && may_pass(done.error())) {
+    logger_.warn("start_delayed", {{"error", describe(done.error())}});
+    co_await rt::sleep_for(node_.loop(), kStartPause);
+    done = co_await step(node_.loop().now() + kStartMax);
+  }
+  co_return done;
+}
+
+rt::Task<void> Process::stop(MonoTime deadline) {
+  serving_ = false;
+  co_await end(deadline);
+  stopped_ = true;
+}
+
 rt::Task<Result<void>> BrokerProcess::start() {
   switch (options_.backend) {
     case Backend::files: WEIR_CO_TRY(open_files()); break;
     case Backend::s3: WEIR_CO_TRY(co_await open_s3()); break;
+    case Backend::jetstream_log:
+    case Backend::gateway: WEIR_CO_TRY(co_await open_jetstream()); break;
     case Backend::memory_log:
     case Backend::object_log: open_memory(); break;
   }
@@ -143,13 +174,7 @@ rt::Task<Result<void>> BrokerProcess::start() {
   engine_ = std::make_unique<engine::ClusterEngine>(parts, engine_options_);
   if (spoiled_log_) spoiled_log_->set_engine(engine_.get());
   if (options_.backend == Backend::files) watch_room();
-  Result<void> started = co_await engine_->start(node_.loop().now() + kStartMax);
-  while (!started && may_pass(started.error())) {
-    logger_.warn("start_delayed", {{"error", describe(started.error())}});
-    co_await rt::sleep_for(node_.loop(), kStartPause);
-    started = co_await engine_->start(node_.loop().now() + kStartMax);
-  }
-  if (!started) co_return started;
+  WEIR_CO_TRY(co_await persist([this](MonoTime deadline) { return engine_->start(deadline); }));
   co_return options_.servers ? start_server() : Result<void>();
 }
 
@@ -169,8 +194,7 @@ Result<void> BrokerProcess::start_server() {
   return {};
 }
 
-rt::Task<void> BrokerProcess::stop(MonoTime deadline) {
-  serving_ = false;
+rt::Task<void> BrokerProcess::end(MonoTime deadline) {
   memory_.stop();
   peers_.stop();
   engine_->will_stop();
@@ -181,7 +205,7 @@ rt::Task<void> BrokerProcess::stop(MonoTime deadline) {
   // Simulated clients call the engine directly, so no server has waited for their last requests.
   while (s3_ && node_.running() > 1) co_await rt::sleep_for(node_.loop(), kCallsPoll);
   if (s3_) co_await s3_->stack().stop();
-  stopped_ = true;
+  if (nats_) co_await nats_->stop();
 }
 
 }  // namespace weir::sim

@@ -1,7 +1,8 @@
-// BrokerProcess: what one simulated broker process consists of. Made with SimNode::make, so that it
-// may be killed at any instant.
+// Process, BrokerProcess: what one simulated broker process consists of. Made with SimNode::make,
+// so that it may be killed at any instant.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -13,6 +14,7 @@
 #include "commitlog/file_log.h"
 #include "engine/cluster_engine.h"
 #include "engine/members/lock_file_witness.h"
+#include "nats/client.h"
 #include "objstore/file/file_store.h"
 #include "peers/testing/sim_mesh.h"
 #include "rt/sim/file_system.h"
@@ -36,7 +38,40 @@ class SimLogger final : public Logger {
   bool verbose_;
 };
 
-class BrokerProcess {
+/// A broker process of either kind, as the cluster sees it.
+class Process {
+ public:
+  virtual ~Process() = default;
+
+  /// Opens the storage and starts the engine. Afterwards `serving` or `failure` gives the outcome.
+  rt::Task<void> run();
+  rt::Task<void> stop(MonoTime deadline);
+  /// This is null until the storage is open. Once it is not, there is a follower too.
+  virtual api::Engine* engine() = 0;
+  virtual engine::Follower& follower() = 0;
+  Metrics& metrics() { return metrics_; }
+  bool serving() const { return serving_; }
+  const std::optional<Error>& failure() const { return failure_; }
+  bool stopped() const { return stopped_; }
+
+ protected:
+  Process(rt::sim::SimNode& node, bool verbose) : node_(node), logger_(node, verbose) {}
+  virtual rt::Task<Result<void>> start() = 0;
+  virtual rt::Task<void> end(MonoTime deadline) = 0;
+  /// Repeats a step of the start for as long as it fails in a way that may pass.
+  rt::Task<Result<void>> persist(std::function<rt::Task<Result<void>>(MonoTime)> step);
+
+  rt::sim::SimNode& node_;
+  SimLogger logger_;
+  Metrics metrics_;
+
+ private:
+  bool serving_ = false;
+  std::optional<Error> failure_;
+  bool stopped_ = false;
+};
+
+class BrokerProcess final : public Process {
  public:
   struct Shared {
     objstore::ObjectStore& store;
@@ -45,18 +80,13 @@ class BrokerProcess {
     const Weather& weather;
     MessageWeather& messages;
     Checker& checker;
+    NatsCluster* nats;
   };
   BrokerProcess(rt::sim::SimNode& node, Shared shared, const ClusterOptions& options,
                 engine::Options engine_options);
 
-  /// Opens the storage and starts the engine. Afterwards `serving` or `failure` gives the outcome.
-  rt::Task<void> run();
-  rt::Task<void> stop(MonoTime deadline);
-  engine::ClusterEngine* engine() { return engine_.get(); }
-  Metrics& metrics() { return metrics_; }
-  bool serving() const { return serving_; }
-  const std::optional<Error>& failure() const { return failure_; }
-  bool stopped() const { return stopped_; }
+  api::Engine* engine() override { return engine_.get(); }
+  engine::Follower& follower() override { return engine_->follower(); }
 
  private:
   Result<void> open_files();
@@ -64,18 +94,17 @@ class BrokerProcess {
   void open_memory();
   void open_links();
   rt::Task<Result<void>> open_s3();
-  rt::Task<Result<void>> start();
+  rt::Task<Result<void>> open_jetstream();
+  rt::Task<Result<void>> start() override;
+  rt::Task<void> end(MonoTime deadline) override;
   /// Tells the engine how much room the disk has, now and from now on.
   void watch_room();
   objstore::ObjectStore& store() { return s3_ ? s3_->stack().by_verb() : *store_; }
   commitlog::CommitLog& log_of_engine();
 
-  rt::sim::SimNode& node_;
   Shared shared_;
   ClusterOptions options_;
   engine::Options engine_options_;
-  SimLogger logger_;
-  Metrics metrics_;
   MemoryPool cache_pool_;
   broker::MemoryBudget memory_;
   broker::config::StaticValues kafka_;
@@ -85,6 +114,7 @@ class BrokerProcess {
   std::unique_ptr<S3Storage> s3_;
   std::unique_ptr<objstore::ObjectStore> store_;
   std::unique_ptr<SnapshotCheck> maintenance_store_;
+  std::unique_ptr<nats::Client> nats_;
   std::unique_ptr<commitlog::CommitLog> log_;
   /// These wrap `log_` if a canary of maintenance is planted.
   std::unique_ptr<EarlyTruncationLog> early_log_;
@@ -97,9 +127,6 @@ class BrokerProcess {
   std::unique_ptr<engine::ClusterEngine> engine_;
   std::unique_ptr<broker::Broker> broker_;
   std::unique_ptr<broker::Server> server_;
-  bool serving_ = false;
-  std::optional<Error> failure_;
-  bool stopped_ = false;
 };
 
 }  // namespace weir::sim

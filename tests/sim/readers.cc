@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/narrow.h"
+#include "tests/sim/gateway/nats_cluster.h"
 
 namespace weir::sim {
 
@@ -15,7 +16,7 @@ using Fetched = std::vector<api::FetchedPartition>;
 
 Request<Fetched> fetch_request(std::vector<api::FetchItem> items, api::FetchOptions options,
                                Duration wait) {
-  return [items = std::move(items), options, wait](engine::ClusterEngine& engine) mutable {
+  return [items = std::move(items), options, wait](api::Engine& engine) mutable {
     options.deadline = engine.loop().now() + wait;
     return engine.fetch(std::move(items), options, nullptr);
   };
@@ -44,10 +45,17 @@ void tell_failure(Checker& checker, const std::string& reader, PartitionRef at, 
                                            at.topic.hex() + ": " + describe(failure));
 }
 
+/// A gateway tells the end as the stream's leader does, and cannot know that this one is cut off.
+bool may_be_stale(Cluster& cluster, const Topics& topics, PartitionRef at, MonoTime since) {
+  if (!cluster.has_gateways()) return false;
+  const auto topic = std::ranges::find(topics.all, at.topic, &KnownTopic::id);
+  return cluster.nats()->was_cut_off(partition_stream(topic->name, at.partition.value), since);
+}
+
 /// The time of a batch's first record leads to that record, or to an earlier one.
 rt::Task<void> find_by_time(Caller& caller, std::size_t broker, PartitionRef at, SeenBatch batch) {
   using Answers = std::vector<api::TimestampAnswer>;
-  Request<Answers> request = [at, batch](engine::ClusterEngine& engine) {
+  Request<Answers> request = [at, batch](api::Engine& engine) {
     return engine.find_timestamps({{at, batch.base_timestamp_ms}}, engine.loop().now() + kTimeOut);
   };
   auto answer = co_await caller.call<Answers>(broker, std::move(request), kTimeOut);
@@ -78,9 +86,17 @@ void Reader::wander() {
   rt::Random& random = caller_.random();
   if (random.below(10) == 0) broker_ = caller_.any_broker();
   if (random.below(60) != 0) return;
-  for (auto& [at, position] : positions_)
-    position = Offset(
-        static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(position.value) + 1)));
+  auto up_to = [&random](std::int64_t most) {
+    return static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(most) + 1));
+  };
+  for (auto& [at, position] : positions_) {
+    position = Offset(up_to(position.value));
+    if (!caller_.cluster().has_gateways()) continue;
+    // A stream may begin at a huge offset, and a gateway reads each of these places in its own way.
+    const auto [start, end] = caller_.cluster().checker().known(at);
+    const Offset middle(start.value + up_to(std::max(start, end).value - start.value));
+    position = pick(random, {position, start, middle, middle, end});
+  }
 }
 
 rt::Task<void> Reader::run() {
@@ -138,10 +154,10 @@ rt::Task<void> Reader::poll() {
   }
 }
 
-rt::Task<BrokerView> view_after_barrier(engine::ClusterEngine& engine, PartitionRef at,
-                                        Duration time_out) {
+rt::Task<BrokerView> view_after_barrier(api::Engine& engine, PartitionRef at, Duration time_out) {
   BrokerView view;
-  view.proved = co_await engine.barrier(engine.loop().now() + time_out);
+  std::vector<api::NamedTopic> about(1, {"", at.topic, {at.partition.value}});
+  view.proved = co_await engine.barrier(engine.loop().now() + time_out, std::move(about));
   view.topic_known = engine.catalog().topic(at.topic) != nullptr;
   view.partition = engine.catalog().partition(at);
   for (const api::BrokerInfo& broker : engine.catalog().brokers())
@@ -157,7 +173,8 @@ rt::Task<void> Auditor::check_partition_end() {
   PartitionRef at = live[caller_.random().below(live.size())];
   Checker::Known before = checker.known(at);
   std::size_t broker = caller_.any_broker();
-  Request<BrokerView> request = [at](engine::ClusterEngine& engine) {
+  const MonoTime sent = caller_.cluster().world().now();
+  Request<BrokerView> request = [at](api::Engine& engine) {
     return view_after_barrier(engine, at, kTimeOut);
   };
   auto answer = co_await caller_.call<BrokerView>(broker, std::move(request), kTimeOut);
@@ -165,7 +182,7 @@ rt::Task<void> Auditor::check_partition_end() {
   std::string who = "auditor on b" + std::to_string(broker + 1);
   if (!answer->partition)
     checker.refused_topic(at, who);
-  else if (topics_.is_live(at.topic))
+  else if (topics_.is_live(at.topic) && !may_be_stale(caller_.cluster(), topics_, at, sent))
     checker.answered_end(at, answer->partition->end, before, who);
 }
 
@@ -181,7 +198,7 @@ rt::Task<void> Auditor::run() {
 
 rt::Task<Result<void>> read_all(Caller& caller, std::size_t broker, PartitionRef at) {
   Checker& checker = caller.cluster().checker();
-  Request<BrokerView> ask_view = [at](engine::ClusterEngine& engine) {
+  Request<BrokerView> ask_view = [at](api::Engine& engine) {
     return view_after_barrier(engine, at, kTimeOut);
   };
   auto where = co_await caller.call<BrokerView>(broker, std::move(ask_view), kTimeOut);

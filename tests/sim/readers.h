@@ -66,8 +66,7 @@ struct BrokerView {
   std::vector<NodeId> brokers;
   Position folded;
 };
-rt::Task<BrokerView> view_after_barrier(engine::ClusterEngine& engine, PartitionRef at,
-                                        Duration time_out);
+rt::Task<BrokerView> view_after_barrier(api::Engine& engine, PartitionRef at, Duration time_out);
 
 /// Reads one partition on one broker from start to end and tells the checker. Errors are transient,
 /// so the caller tries again.

@@ -9,8 +9,9 @@ namespace weir::sim {
 
 namespace {
 /// In the order of `Workload`.
-constexpr std::array<std::string_view, 7> kWorkloads{"engine", "broker", "maintenance", "groups",
-                                                     "weather", "peers", "transactions"};
+constexpr std::array<std::string_view, 9> kWorkloads{"engine",       "broker",  "maintenance",
+                                                     "groups",       "weather", "peers",
+                                                     "transactions", "gateway", "jetstream"};
 }  // namespace
 
 std::optional<Workload> workload_named(std::string_view name) {
@@ -40,6 +41,7 @@ std::string to_text(const Report& report) {
   std::string text = line;
   if (report.teamwork != Teamwork()) text += report.teamwork.text();
   if (report.transactions != Tally()) text += report.transactions.text();
+  text += report.jetstream.text();
   for (const Finding& finding : report.findings)
     text += "  " + std::string(to_string(finding.kind)) + ": " + finding.text + "\n";
   return text;

@@ -9,6 +9,7 @@
 
 #include "tests/sim/canary.h"
 #include "tests/sim/checker.h"
+#include "tests/sim/gateway/counts.h"
 #include "tests/sim/limits.h"
 #include "tests/sim/teamwork.h"
 #include "tests/sim/transactions/tally.h"
@@ -16,13 +17,15 @@
 namespace weir::sim {
 
 enum class Workload : std::uint8_t {
-  engine,       // clients call engines
-  broker,       // clients speak Kafka's protocol with whole brokers
-  maintenance,  // as engine, with maintenance at high speed and an audit of the store at the end
-  groups,       // as engine, and members of a group beside the writers and readers
-  weather,      // as maintenance, with few clients, real deadlines, long faults and wrong clocks
-  peers,        // five brokers in three zones that work together, with groups and maintenance
+  engine,        // clients call engines
+  broker,        // clients speak Kafka's protocol with whole brokers
+  maintenance,   // as engine, with maintenance at high speed and an audit of the store at the end
+  groups,        // as engine, and members of a group beside the writers and readers
+  weather,       // as maintenance, with few clients, real deadlines, long faults and wrong clocks
+  peers,         // five brokers in three zones that work together, with groups and maintenance
   transactions,  // transactional applications on engines, with maintenance
+  gateway,       // gateways on JetStream, with a group, and beside programs that share the streams
+  jetstream,     // engines whose log is on JetStream, with a group and maintenance
 };
 std::optional<Workload> workload_named(std::string_view name);
 std::string_view to_string(Workload workload);
@@ -47,6 +50,7 @@ struct Report {
   /// This covers the time of the faults.
   Teamwork teamwork;
   Tally transactions;
+  Counts jetstream;
   double virtual_seconds = 0;
   std::uint64_t trace_hash = 0;
   std::vector<Finding> findings;

@@ -112,10 +112,11 @@ void draw_peers(ClusterOptions& cluster, rt::Random& random) {
 
 /// A third of the seeds have the limits and the beat of S3, and half of all have links.
 void draw_transactions(ClusterOptions& cluster, rt::Random& random) {
-  cluster.backend =
-      pick(random, {Backend::files, Backend::files, Backend::memory_log, Backend::object_log, Backend::object_log, Backend::s3});
+  cluster.backend = pick(random, {Backend::files, Backend::files, Backend::memory_log,
+                                  Backend::object_log, Backend::object_log, Backend::s3});
   engine::Options& engine = cluster.engine;
-  if (cluster.backend == Backend::s3 || (cluster.backend == Backend::object_log && random.below(2) == 0)) {
+  if (cluster.backend == Backend::s3 ||
+      (cluster.backend == Backend::object_log && random.below(2) == 0)) {
     engine = production_limits(cluster.backend);
     engine.inline_bytes = pick<std::size_t>(random, {300, engine.inline_bytes});
     engine.session_timeout = 9s;
@@ -133,6 +134,19 @@ void draw_transactions(ClusterOptions& cluster, rt::Random& random) {
   engine.snapshot_entries = pick<std::uint64_t>(random, {20, 60});
   engine.snapshot_interval_min = 3s;
   cluster.links = random.below(2) == 0;
+}
+
+/// Snapshots are frequent and the log is truncated, so that brokers fall below its floor.
+void draw_jetstream(ClusterOptions& cluster, Backend backend, rt::Random& random) {
+  cluster.backend = backend;
+  cluster.rest_max = 1s;
+  cluster.one_wrong_clock = backend != Backend::gateway;
+  engine::Options& engine = cluster.engine;
+  engine.maintenance = draw_brisk_maintenance(random);
+  engine.poll_busy = pick<Duration>(random, {100ms, 500ms});
+  engine.snapshot_entries = pick<std::uint64_t>(random, {20, 200});
+  engine.snapshot_interval_min = 3s;
+  if (backend == Backend::gateway) cluster.links = false;
 }
 
 /// This draws nothing, so the seeds that tests/canaries names for `weather` stay as they are.
@@ -185,10 +199,14 @@ ClusterOptions draw_cluster(const RunOptions& options, rt::Random& random) {
   if (options.workload == Workload::peers) {
     draw_peers(cluster, random);
     cluster.raises_level = random.below(3) == 0;
-    cluster.engine.feature_level = FeatureLevel(cluster.raises_level ? 1 : api::kFeatureLevelNewest);
+    cluster.engine.feature_level =
+        FeatureLevel(cluster.raises_level ? 1 : api::kFeatureLevelNewest);
   }
   cluster.links = cluster.brokers > 1 && has_links(options);
   if (options.workload == Workload::transactions) draw_transactions(cluster, random);
+  if (options.workload == Workload::gateway) draw_jetstream(cluster, Backend::gateway, random);
+  if (options.workload == Workload::jetstream)
+    draw_jetstream(cluster, Backend::jetstream_log, random);
   if (cluster.links) cluster.zones = options.workload == Workload::peers ? 3 : random.below(3);
   return cluster;
 }
@@ -219,6 +237,20 @@ WriterOptions draw_writer(const RunOptions& options, PartitionRef at, rt::Random
     writer.gap_max = pick<Duration>(random, {0ms, 50ms, 1s});
     writer.retry_pause = 500ms;
     writer.time_out = pick<Duration>(random, {10s, 30s, 60s});
+  }
+  if (options.workload == Workload::gateway) {
+    writer.retries = pick(random, {writer.retries, writer.retries, Retries::none});
+    writer.gap_max = pick<Duration>(random, {0ms, 2ms});
+    // What a record costs a run is mostly its bytes, and the cases lie in the number of appends.
+    writer.records_per_batch_max = pick<std::uint32_t>(random, {1, 3, 8});
+    writer.value_bytes_max = pick<std::uint32_t>(random, {1, 1, 60});
+    writer.pace = pick<Duration>(random, {1s, 4s, 8s});
+  }
+  if (options.workload == Workload::jetstream && random.below(25) == 0) {
+    // A burst of these does not fit into one entry.
+    writer.records_per_batch_max = 8;
+    writer.value_bytes_max = 100'000;
+    writer.pace = 1min;
   }
   if (options.canary == Canary::wrong_segment) {
     // Batches of one shape, so that a wrong one is not noticed by its size.

@@ -35,7 +35,8 @@ struct Arguments {
 
 constexpr std::string_view kUsage =
     "usage: weir_sim [--seed N | --seeds A..B] [--jobs J] [--twice] [--canary NAME | --canaries]\n"
-    "                [--workload engine|broker|groups|maintenance|weather|peers|transactions]\n"
+    "                [--workload engine|broker|groups|maintenance|weather|peers|transactions|\n"
+    "                            gateway|jetstream]\n"
     "                [--list-canaries] [--records N] [--verbose]\n";
 
 std::optional<std::uint64_t> number(std::string_view text) {
@@ -110,6 +111,7 @@ int run_seeds(const Arguments& arguments) {
   std::uint64_t failed = 0, records = 0;
   Teamwork teamwork;
   Tally transactions;
+  Counts jetstream;
   bool many = arguments.last > arguments.first;
   std::vector<Job> jobs;
   for (std::uint64_t seed = arguments.first; seed <= arguments.last; ++seed) {
@@ -121,6 +123,7 @@ int run_seeds(const Arguments& arguments) {
     records += ended.records;
     teamwork.add(ended.text);
     transactions.add(ended.text);
+    jetstream.add_report(ended.text);
     if (!many || ended.failed()) std::printf("%s", ended.text.c_str());
     std::fflush(stdout);
     if (!ended.failed()) return;
@@ -132,9 +135,12 @@ int run_seeds(const Arguments& arguments) {
   });
   if (many && teamwork != Teamwork()) std::printf("%s", teamwork.text().c_str());
   if (many && transactions != Tally()) std::printf("%s", transactions.text().c_str());
-  const bool is_blind = arguments.run.workload == Workload::transactions &&
-                        jobs.size() >= kSeedsForEveryCase && !transactions.missing().empty();
-  if (is_blind) std::printf("FAILED: no seed reached %s\n", transactions.missing().c_str());
+  if (many) std::printf("%s", jetstream.text().c_str());
+  const std::string missing = arguments.run.workload == Workload::transactions
+                                  ? transactions.missing()
+                                  : jetstream.missing();
+  const bool is_blind = jobs.size() >= kSeedsForEveryCase && !missing.empty();
+  if (is_blind) std::printf("FAILED: no seed reached %s\n", missing.c_str());
   if (many)
     std::printf("%zu seeds, %llu records, %llu failed\n", jobs.size(),
                 static_cast<unsigned long long>(records), static_cast<unsigned long long>(failed));

@@ -43,7 +43,7 @@ rt::Task<Answer> first_of(rt::Task<std::vector<Answer>> answers) {
   co_return (co_await std::move(answers)).front();
 }
 
-MonoTime deadline_at(engine::ClusterEngine& engine) { return engine.loop().now() + kTimeOut; }
+MonoTime deadline_at(api::Engine& engine) { return engine.loop().now() + kTimeOut; }
 
 std::vector<Incarnation> incarnations_of(Cluster& cluster) {
   std::vector<Incarnation> all;
@@ -143,7 +143,7 @@ rt::Task<std::optional<Error>> send_settings(Caller& caller, std::size_t bytes) 
 }
 
 /// The broker writes a record, and reads the newest ones after a barrier.
-rt::Task<void> write_and_read(engine::ClusterEngine& engine, api::ProduceItem item) {
+rt::Task<void> write_and_read(api::Engine& engine, api::ProduceItem item) {
   constexpr std::uint32_t kFetchBytes = 1u << 20;
   const PartitionRef at = item.at;
   std::ignore = co_await engine.barrier(deadline_at(engine));
@@ -166,7 +166,8 @@ rt::Task<void> try_teamwork(Caller& caller) {
   for (int round = 0; !cluster.teamwork().missing_since(before).empty(); ++round) {
     if (caller.loop().now() >= give_up)
       co_return cluster.checker().report(
-          Violation::stuck, "in fair weather there are no " + cluster.teamwork().missing_since(before));
+          Violation::stuck,
+          "in fair weather there are no " + cluster.teamwork().missing_since(before));
     const bool high = round % kRoundsPerTide / kHighRounds == 1;
     const std::size_t bytes = high ? 2 * cluster.options().engine.beat.pack_below_bytes : 1;
     for (std::size_t i = 0; i < cluster.size(); ++i) {

@@ -25,7 +25,7 @@ void Writer::finish() {
 rt::Task<void> Writer::take_producer_id() {
   Duration time_out = options_.time_out;
   while (producer_.value < 0 && !gone() && !finishing_) {
-    Request<Result<ProducerId>> request = [time_out](engine::ClusterEngine& engine) {
+    Request<Result<ProducerId>> request = [time_out](api::Engine& engine) {
       return engine.new_producer_id(engine.loop().now() + time_out);
     };
     auto answer = co_await caller_.call<Result<ProducerId>>(caller_.any_broker(),
@@ -118,7 +118,7 @@ rt::Task<void> Writer::send(BatchPtr batch, bool is_next) {
     co_return;
   }
   Duration time_out = options_.time_out;
-  Request<Outcomes> request = [item = std::move(item), time_out](engine::ClusterEngine& engine) {
+  Request<Outcomes> request = [item = std::move(item), time_out](api::Engine& engine) {
     std::vector<api::ProduceItem> items;
     items.push_back(item);
     return engine.produce(std::move(items), engine.loop().now() + time_out);

@@ -63,7 +63,7 @@ class Lists {
   std::map<std::uint32_t, std::vector<RecordName>> lists_;
 };
 
-rt::Task<std::optional<api::MemberId>> join_as_only_member(engine::ClusterEngine& engine,
+rt::Task<std::optional<api::MemberId>> join_as_only_member(api::Engine& engine,
                                                            api::JoinRequest request) {
   const MonoTime deadline = engine.loop().now() + kGroupTimeOut;
   const api::JoinAnswer joined = co_await engine.groups().join(request, deadline, nullptr);
@@ -87,7 +87,7 @@ rt::Task<api::MemberId> take_place(Instance instance, std::string group) {
   join.group_size_max = 2;
   while (instance.goes_on()) {
     join.new_member = "copier-" + std::to_string(scene.history.now());
-    Request<Joined> request = [join](engine::ClusterEngine& engine) {
+    Request<Joined> request = [join](api::Engine& engine) {
       return join_as_only_member(engine, join);
     };
     auto answer =

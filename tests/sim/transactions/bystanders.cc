@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration kTimeOut = 2s;
 
-rt::Task<api::ProducerPair> oldest_open(engine::ClusterEngine& engine) {
+rt::Task<api::ProducerPair> oldest_open(api::Engine& engine) {
   api::ProducerPair oldest;
   engine.transactions()->visit_open([&](const api::TransactionSummary& open) {
     oldest = open.pair;
@@ -64,7 +64,7 @@ rt::Task<void> Bystander::write_plain() {
   const Write write{Scene::partition_of(scene_.topics.ledger, account), account, 0};
   const RecordName name = scene_.history.wrote_plain(write);
   Request<Outcomes> request = [item = make_item({{name, write}}, {}, caller_.loop().wall_now(),
-                                                caller_.random())](engine::ClusterEngine& engine) {
+                                                caller_.random())](api::Engine& engine) {
     return engine.produce({item}, engine.loop().now() + kTimeOut);
   };
   const auto answer =
@@ -80,7 +80,7 @@ rt::Task<void> Bystander::abort_oldest() {
       co_await caller_.call<api::ProducerPair>(caller_.any_broker(), oldest_open, kTimeOut);
   if (!pair || !pair->is_set() || scene_.calm) co_return;
   scene_.aborted_by_operator.push_back(*pair);
-  Request<api::Outcome> request = [pair = *pair](engine::ClusterEngine& engine) {
+  Request<api::Outcome> request = [pair = *pair](api::Engine& engine) {
     return engine.transactions()->force_abort(pair, {engine.loop().now() + kTimeOut});
   };
   std::ignore =

@@ -71,7 +71,7 @@ rt::Task<Reply> Connections::send(std::size_t broker, Question question, Duratio
   // The broker would wait longer than the client does, or about as long.
   const Duration allowed = scene_.draw_below(2) == 0 ? kCalmTimeOut : std::max(patience, time_out_);
   Request<Reply> request = [question = std::move(question), gone, given_up, allowed,
-                            closing = closing_, scene = &scene_](engine::ClusterEngine& engine) {
+                            closing = closing_, scene = &scene_](api::Engine& engine) {
     if (*given_up && closing == Closing::prompt) return lost();
     if (*given_up) scene->tally.add(Reached::late_reads);
     return question(engine, {engine.loop().now() + allowed, gone.get()});

@@ -23,7 +23,7 @@ struct Reply : api::PairOutcome {
 };
 
 /// This is called on the broker's loop, and is not a coroutine itself.
-using Question = std::function<rt::Task<Reply>(engine::ClusterEngine&, api::ClientWait)>;
+using Question = std::function<rt::Task<Reply>(api::Engine&, api::ClientWait)>;
 
 class Connections {
  public:

@@ -13,7 +13,7 @@ constexpr Duration kTimeOut = 2s;
 using Fetched = std::vector<api::FetchedPartition>;
 using Freshness = CommittedConsumer::Freshness;
 
-rt::Task<Result<Cut>> look(engine::ClusterEngine& engine, std::vector<PartitionRef> partitions,
+rt::Task<Result<Cut>> look(api::Engine& engine, std::vector<PartitionRef> partitions,
                            TopicId ledger, Freshness freshness) {
   if (freshness == Freshness::after_barrier)
     WEIR_CO_TRY(co_await engine.barrier(engine.loop().now() + kTimeOut));
@@ -78,7 +78,7 @@ rt::Task<std::vector<CommittedPoll>> CommittedConsumer::poll(Duration wait) {
   items.reserve(positions_.size());
   for (const auto& [at, position] : positions_)
     items.push_back({at, position, pick<std::uint32_t>(caller_.random(), {300, 3'000, 30'000})});
-  Request<Fetched> request = [items, wait](engine::ClusterEngine& engine) {
+  Request<Fetched> request = [items, wait](api::Engine& engine) {
     return engine.fetch(items,
                         {.bytes_max = 60'000,
                          .isolation = api::Isolation::read_committed,
@@ -102,7 +102,7 @@ rt::Task<std::vector<CommittedPoll>> CommittedConsumer::poll(Duration wait) {
 rt::Task<std::optional<Cut>> CommittedConsumer::take_cut(Freshness freshness) {
   const std::uint64_t after = freshness == Freshness::after_barrier ? scene_.history.now() : 0;
   Request<Result<Cut>> request = [partitions = scene_.partitions(), ledger = scene_.topics.ledger,
-                                  freshness](engine::ClusterEngine& engine) {
+                                  freshness](api::Engine& engine) {
     return look(engine, partitions, ledger, freshness);
   };
   auto answer = co_await caller_.call<Result<Cut>>(broker_, std::move(request), kTimeOut);

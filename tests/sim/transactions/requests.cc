@@ -6,8 +6,6 @@ namespace weir::sim {
 
 namespace {
 
-using engine::ClusterEngine;
-
 /// A broker that was expired meanwhile sends its client elsewhere (broker/error_map.cc).
 Reply reply_of(const api::Outcome& outcome, api::ProducerPair pair = {}) {
   if (outcome.refusal != api::Refusal::not_registered) return {{outcome, pair}};
@@ -26,7 +24,7 @@ rt::Task<Reply> reply_to(rt::Task<std::vector<api::Outcome>> task) {
   co_return reply_of(outcomes.at(0));
 }
 
-rt::Task<Reply> produce(ClusterEngine& engine, api::TransactionClaim claim,
+rt::Task<Reply> produce(api::Engine& engine, api::TransactionClaim claim,
                         std::vector<api::ProduceItem> items, api::ClientWait wait) {
   const api::JoinOutcome joined = co_await engine.transactions()->join(std::move(claim), wait);
   if (!joined.ok()) co_return reply_of(joined);
@@ -44,19 +42,19 @@ rt::Task<Reply> produce(ClusterEngine& engine, api::TransactionClaim claim,
 }  // namespace
 
 Question init_request(api::TransactionClaim claim, Duration time_out) {
-  return [claim = std::move(claim), time_out](ClusterEngine& engine, api::ClientWait wait) {
+  return [claim = std::move(claim), time_out](api::Engine& engine, api::ClientWait wait) {
     return reply_to(engine.transactions()->init(claim, narrow<std::int32_t>(time_out / 1ms), wait));
   };
 }
 
 Question begin_request(api::TransactionClaim claim) {
-  return [claim = std::move(claim)](ClusterEngine& engine, api::ClientWait wait) {
+  return [claim = std::move(claim)](api::Engine& engine, api::ClientWait wait) {
     return reply_to(engine.transactions()->begin(claim, wait));
   };
 }
 
 Question produce_request(api::TransactionClaim claim, std::vector<api::ProduceItem> items) {
-  return [claim = std::move(claim), items = std::move(items)](ClusterEngine& engine,
+  return [claim = std::move(claim), items = std::move(items)](api::Engine& engine,
                                                               api::ClientWait wait) {
     return produce(engine, claim, items, wait);
   };
@@ -65,13 +63,13 @@ Question produce_request(api::TransactionClaim claim, std::vector<api::ProduceIt
 Question offset_request(api::TransactionClaim claim, api::MemberId from,
                         api::OffsetToCommit offset) {
   return [claim = std::move(claim), from = std::move(from), offset = std::move(offset)](
-             ClusterEngine& engine, api::ClientWait wait) {
+             api::Engine& engine, api::ClientWait wait) {
     return reply_to(engine.transactions()->commit_offsets(claim, from, {offset}, wait));
   };
 }
 
 Question end_request(api::TransactionClaim claim, api::TransactionState outcome) {
-  return [claim = std::move(claim), outcome](ClusterEngine& engine, api::ClientWait wait) {
+  return [claim = std::move(claim), outcome](api::Engine& engine, api::ClientWait wait) {
     return reply_to(engine.transactions()->end(claim, outcome, wait));
   };
 }
