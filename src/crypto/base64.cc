@@ -1,5 +1,6 @@
 #include "crypto/base64.h"
 
+#include <array>
 #include <cstdint>
 
 #include "crypto/limits.h"
@@ -16,15 +17,15 @@ constexpr std::string_view letters_of(Base64 alphabet) {
   return alphabet == Base64::standard ? kStandard : kUrlSafe;
 }
 
-// The six bits of a letter, or 64.
-unsigned value_of(char letter, Base64 alphabet) {
-  if (letter >= 'A' && letter <= 'Z') return static_cast<unsigned>(letter - 'A');
-  if (letter >= 'a' && letter <= 'z') return static_cast<unsigned>(letter - 'a') + 26;
-  if (letter >= '0' && letter <= '9') return static_cast<unsigned>(letter - '0') + 52;
-  if (letter == letters_of(alphabet)[62]) return 62;
-  if (letter == letters_of(alphabet)[63]) return 63;
-  return 64;
+// For each character, its six bits, or 64.
+constexpr std::array<std::uint8_t, 256> values_of(std::string_view letters) {
+  std::array<std::uint8_t, 256> values{};
+  values.fill(64);
+  for (std::uint8_t i = 0; i < 64; ++i) values[static_cast<unsigned char>(letters[i])] = i;
+  return values;
 }
+constexpr auto kStandardValues = values_of(kStandard);
+constexpr auto kUrlSafeValues = values_of(kUrlSafe);
 
 std::unexpected<Error> invalid(const char* why) {
   return fail(ErrorCode::invalid_argument, std::string("base64: ") + why);
@@ -42,18 +43,19 @@ Result<std::string_view> without_padding(std::string_view text, Base64 alphabet)
 
 std::string base64_encode(Bytes bytes, Base64 alphabet) {
   std::string_view letters = letters_of(alphabet);
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  while (!bytes.empty()) {
-    Bytes group = bytes.first(bytes.size() < 3 ? bytes.size() : 3);
-    std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < 3; ++i)
-      bits = bits << 8 | (i < group.size() ? std::to_integer<std::uint32_t>(group[i]) : 0);
-    for (std::size_t i = 0; i <= group.size(); ++i)
-      text.push_back(letters[bits >> (18 - 6 * i) & 63]);
-    if (alphabet == Base64::standard) text.append(3 - group.size(), '=');
-    bytes = bytes.subspan(group.size());
+  std::string text((bytes.size() + 2) / 3 * 4, '=');
+  const auto byte = [bytes](std::size_t at) {
+    return at < bytes.size() ? std::to_integer<std::uint32_t>(bytes[at]) : 0;
+  };
+  auto out = text.begin();
+  for (std::size_t at = 0; at < bytes.size(); at += 3) {
+    const std::uint32_t bits = byte(at) << 16 | byte(at + 1) << 8 | byte(at + 2);
+    *out++ = letters[bits >> 18];
+    *out++ = letters[bits >> 12 & 63];
+    if (at + 1 < bytes.size()) *out++ = letters[bits >> 6 & 63];
+    if (at + 2 < bytes.size()) *out++ = letters[bits & 63];
   }
+  if (alphabet == Base64::url_safe) text.erase(out, text.end());
   return text;
 }
 
@@ -63,18 +65,19 @@ Result<std::vector<std::byte>> base64_decode(std::string_view text, Base64 alpha
   auto letters = without_padding(text, alphabet);
   if (!letters) return std::unexpected(letters.error());
   if (letters->size() % 4 == 1) return invalid("one letter is left over");
-  std::vector<std::byte> bytes;
-  bytes.reserve(letters->size() * 3 / 4);
+  const auto& values = alphabet == Base64::standard ? kStandardValues : kUrlSafeValues;
+  std::vector<std::byte> bytes(letters->size() * 3 / 4);
+  auto out = bytes.begin();
   std::uint32_t bits = 0;
   unsigned count = 0;  // how many of the low `bits` are not yet written
   for (char letter : *letters) {
-    unsigned value = value_of(letter, alphabet);
+    unsigned value = values[static_cast<unsigned char>(letter)];
     if (value == 64) return invalid("a character is not in the alphabet");
     bits = (bits << 6 | value) & 0xffff;
     count += 6;
     if (count < 8) continue;
     count -= 8;
-    bytes.push_back(static_cast<std::byte>(bits >> count & 0xff));
+    *out++ = static_cast<std::byte>(bits >> count & 0xff);
   }
   if ((bits & ((1u << count) - 1)) != 0) return invalid("bits are left over");
   return bytes;
