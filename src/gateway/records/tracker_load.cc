@@ -195,7 +195,9 @@ void Tracker::unload(Partition& partition) {
 }
 
 Result<void> Tracker::believe_absence(Partition& partition, nats::Sequence last) {
-  if (last >= kHugeSequence && partition.greatest_read < kHugeSequence)
+  // Version 2.9 returns such messages, so there the last one has been deleted.
+  const bool may_hide = context_.jetstream.client().server().version >= nats::Version{2, 10, 0};
+  if (may_hide && last >= kHugeSequence && partition.greatest_read < kHugeSequence)
     return fail(
         ErrorCode::unavailable,
         "the server does not return the messages of the stream " + partition.stream +
