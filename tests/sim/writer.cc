@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/narrow.h"
+#include "gateway/records/limits.h"
 #include "tests/sim/limits.h"
 
 namespace weir::sim {
@@ -149,6 +150,15 @@ void Writer::handle_outcome(Batch& batch, const api::ProduceOutcome& outcome, bo
     case Refusal::unknown_partition: checker_.refused_topic(options_.at, "a producer"); break;
     case Refusal::out_of_order_sequence:
     case Refusal::unknown_producer:
+      // Retention may take a stream's last messages before a note covers them, and with them the
+      // producer's sequence (docs/nats.md). A client then begins anew, and this one just ends.
+      if (is_next && caller_.cluster().has_gateways() &&
+          outcome.log_start.value >= gateway::kOffsetJump &&
+          checker_.retention().contains(options_.at.topic)) {
+        window_.clear();
+        finishing_ = true;
+        return;
+      }
       // All before it was acknowledged when it was sent, so the state must know that.
       if (is_next) checker_.refused_next(batch.run, why);
       break;

@@ -117,10 +117,12 @@ void NatsCluster::mend() {
 void NatsCluster::intrude(const std::string& name) {
   const nats::sim::Stream* stream = model_.stream(name);
   if (!stream) return;
-  // Beyond this sequence the next jump might leave the range of 64 bits.
+  // Beyond this sequence the next jump might leave the range of 64 bits. The files of the new
+  // server cannot return messages with huge sequences (docs/nats.md).
   constexpr nats::Sequence kJumpFromMax = 1'000'000'000'000'000'000;
   if (random_.below(8) == 0) {
-    const bool far = stream->last < kJumpFromMax && random_.below(4) == 0;
+    const bool far = model_.options().version == nats::sim::kOldServer &&
+                     stream->last < kJumpFromMax && random_.below(4) == 0;
     model_.skip_to(name, stream->last + 2 + random_.below(far ? 7 * kJumpFromMax : 1'000));
   }
   const std::string body(pick<std::size_t>(random_, {0, 5, 200}), 'x');

@@ -33,7 +33,9 @@ std::vector<OldTopic::Stored> OldTopic::fill(NatsCluster& nats, std::int32_t par
                                   : "kafka." + std::string(kName) + "." + std::to_string(partition);
   nats::StreamConfig config{.name = stream, .subjects = {subject}, .replicas = nats.replicas()};
   if (random.below(2) == 0) config.max_message_bytes = kSmallMessageBytes;
-  ENSURE(nats.model().create(config, pick<nats::Sequence>(random, {1, kHuge})).has_value());
+  const bool old_server = nats.model().options().version == nats::sim::kOldServer;
+  const nats::Sequence far = old_server ? kHuge : kHuge / 4;
+  ENSURE(nats.model().create(config, pick<nats::Sequence>(random, {1, far})).has_value());
   std::vector<Stored> all;
   Offset next(pick<std::int64_t>(random, {0, 5'000, kHuge}));
   NewBatch batch{.stream = narrow<StreamId>(partition),
