@@ -62,7 +62,8 @@ constexpr OptionSpec kOwnOptions[] = {
      .from_environment = true},
     {.name = "retention",
      .value_name = "DURATION",
-     .help = "Age limit of new streams, and of old ones that have no limit at all. 0 is the "
+     .help = "Age limit of new streams. Partitions of an old gateway that have no limit at all get "
+             "it at the start, which deletes their older records. 0 is the "
              "default, a negative time no limit. CLOUD_KAFKA_RETENTION sets it too.",
      .fallback = "7d",
      .from_environment = true},

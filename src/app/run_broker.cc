@@ -49,6 +49,15 @@ constexpr Duration kReadinessCheck = 5s;
 constexpr std::size_t kWorkerThreads = 4;
 constexpr std::size_t kResolverThreads = 2;
 
+std::string_view advice_while_waiting(const BrokerOptions& options) {
+  if (options.gateway)
+    return "the gateway starts as soon as NATS works; check --nats, and limit the wait with "
+           "--start-timeout";
+  if (options.log_url && kind_of(*options.log_url) == objstore::StoreKind::nats)
+    return "the broker starts as soon as the store and NATS work; check --store and --log";
+  return "the broker starts as soon as the store works";
+}
+
 /// Everything of one broker or gateway process, in the order of its life.
 class BrokerProcess {
  public:
@@ -64,7 +73,7 @@ class BrokerProcess {
         memory_(memory_of(inputs.options), loop),
         kafka_(kafka_values(inputs.options)),
         peers_(loop, network_),
-        retry_({loop, random_, logger}, options_.start_timeout),
+        retry_({loop, random_, logger, advice_while_waiting(options_)}, options_.start_timeout),
         watches_(loop),
         end_wanted_(loop) {}
 

@@ -23,8 +23,7 @@ rt::Task<Result<void>> StartRetry::run(Duration attempt_max, Step step) {
     const Duration pause = kPause + Duration(parts_.random.below(kPause.count()));
     if (done || !may_pass(done.error()) || time_left() <= pause) co_return done;
     parts_.logger.warn("waiting_for_the_store",
-                       {{"error", describe(done.error())},
-                        {"advice", "the broker starts as soon as the store works"}});
+                       {{"error", describe(done.error())}, {"advice", parts_.advice}});
     co_await rt::sleep_for(parts_.loop, pause);
   }
 }

@@ -10,6 +10,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/log.h"
 #include "base/result.h"
@@ -26,6 +27,8 @@ class StartRetry {
     rt::Loop& loop;
     rt::Random& random;
     Logger& logger;
+    /// Each warning says with this what the process waits for.
+    std::string_view advice;
   };
   /// No attempt is repeated later than `timeout` from now.
   StartRetry(Parts parts, std::optional<Duration> timeout)

@@ -232,6 +232,44 @@ TEST(Changes, what_jetstream_cannot_give_is_refused_with_a_sentence) {
   EXPECT_EQ(rig.model.stream("kafka-used-1")->last, 1u);
 }
 
+TEST(Changes, no_topic_takes_a_stream_that_may_be_anothers) {
+  GatewayRig rig;
+  ASSERT_TRUE(rig.model.create({.name = "kafka-t-2", .subjects = {"ev"}}));
+  Gateway& a = rig.start("a");
+  for (const std::int32_t partitions : {2, 3, 5})
+    EXPECT_TRUE(
+        rig.create(a, {"t", partitions, 1, {}}).failure.value().message.contains("kafka-t-2"));
+  const TopicId id = rig.create(a, {"t", 1, 1, {}}).id;
+  for (const std::int32_t partitions : {2, 3, 5}) {
+    const auto grown = rig.run(a.node, a.engine.create_partitions({{id, partitions}}, a.soon()));
+    EXPECT_TRUE(grown.front().failure.value().message.contains("kafka-t-2"));
+  }
+  ASSERT_TRUE(rig.remove(a, id).ok());
+  EXPECT_EQ(rig.partition_streams(), std::vector<std::string>{"kafka-t-2"});
+}
+
+TEST(Changes, a_refused_alteration_gives_each_stream_its_own_limit_back) {
+  GatewayRig rig({.store_bytes_max = 1 << 30});
+  nats::StreamConfig first = rig.old_stream("t", 0);
+  first.max_bytes = 1;
+  ASSERT_TRUE(rig.model.create(first));
+  ASSERT_TRUE(rig.model.create({.name = "kafka-t-1", .subjects = {"ev"}}));
+  ASSERT_TRUE(rig.model.append({"ev"}));
+  Gateway& a = rig.start("a");
+  const api::AlterConfig larger{.name = "t", .changes = {{"retention.bytes", "600000000"}}};
+  ASSERT_TRUE(rig.run(a.node, a.engine.alter_configs({larger}, a.soon())).front().failure);
+  EXPECT_TRUE(has_no_limit(rig.model.stream("kafka-t-1")->config));
+  EXPECT_EQ(rig.model.stream("kafka-t-1")->messages.size(), 1u);
+}
+
+TEST(Changes, a_refusal_names_the_option_that_asks_for_too_many_replicas) {
+  GatewayRig rig;
+  EXPECT_FALSE(rig.create(rig.start("a"), {"t", 1, 3, {}}).reason.contains("--replicas"));
+  const std::string reason = rig.create(rig.start("b", {.replicas = 3}), {"t", 1, 1, {}}).reason;
+  EXPECT_TRUE(reason.contains("--replicas 3")) << reason;
+  EXPECT_FALSE(reason.contains("replication factor")) << reason;
+}
+
 TEST(Changes, a_topic_shows_what_its_streams_do_differently_from_the_defaults) {
   struct Defaults final : api::TopicConfigs {
     std::optional<std::string> value(const api::Catalog&, const api::TopicInfo&,

@@ -66,6 +66,37 @@ TEST(Discovery, limits_only_streams_that_have_no_limit_and_did_not_ask_for_that)
   EXPECT_TRUE(has_no_limit(rig.model.stream("kafka-free-0")->config));
 }
 
+TEST(Discovery, deletes_no_message_of_a_stream_that_may_be_anothers) {
+  GatewayRig rig;
+  const std::vector<nats::StreamConfig> others = {
+      {.name = "kafka-events-2025", .subjects = {"ev"}},
+      {.name = "kafka-served-0", .subjects = {"served"}},
+      {.name = "kafka-two-0", .subjects = {"kafka.two.0", "two"}},
+      rig.old_stream("old", 3)};
+  std::vector<nats::StreamConfig> all = others;
+  all.push_back(rig.old_stream("old", 0));
+  all.push_back({.name = "kafka-old-1", .subjects = {"kafka-old-1.data"}});
+  for (const nats::StreamConfig& stream : all) {
+    ASSERT_TRUE(rig.model.create(stream));
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(rig.model.append({stream.subjects.front()}));
+  }
+  rig.world.run_for(2h);
+  ASSERT_TRUE(rig.model.append({"kafka.old.0"}));
+  Gateway& a = rig.start("a", {.retention = 1h});
+  EXPECT_EQ(a.partitions("served"), 1);
+  for (const std::string stream : {"kafka-old-0", "kafka-old-1"})
+    EXPECT_TRUE(a.logger.text.contains(
+        "stream_limited stream=" + stream +
+        " retention_ms=3600000 retention_bytes=268435456 messages_deleted=3 "))
+        << a.logger.text;
+
+  ASSERT_TRUE(rig.remove(a, a.topic("old")->id).ok());
+  for (const nats::StreamConfig& stream : others) {
+    ASSERT_NE(rig.model.stream(stream.name), nullptr) << stream.name;
+    EXPECT_EQ(rig.model.stream(stream.name)->messages.size(), 3u) << stream.name;
+  }
+}
+
 TEST(Discovery, serves_a_stream_that_it_cannot_limit) {
   GatewayRig rig({.store_bytes_max = 100 << 20});
   ASSERT_TRUE(rig.model.create(rig.old_stream("t", 0)));

@@ -36,7 +36,11 @@ Client::State::State(const ClientContext& context, ClientOptions options)
       tasks_(context.loop),
       link_tasks_(context.loop) {
   ENSURE(!options_.servers.empty());
-  for (const ServerUrl& url : options_.servers) targets_.push_back({url, url.endpoint.host});
+  for (const ServerUrl& url : options_.servers) {
+    failure_.message += (targets_.empty() ? "" : ", ") + url.text();
+    targets_.push_back({url, url.endpoint.host});
+  }
+  failure_.message += ": no server has answered yet";
 }
 
 void Client::State::submit(Outgoing message, Pending& pending, MonoTime deadline) {

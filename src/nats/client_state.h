@@ -77,7 +77,7 @@ class Client::State {
   std::string last_words_;
   std::string denied_subscription_;
   /// This is why there is no connection.
-  Error failure_{ErrorCode::unavailable, "no server has answered yet"};
+  Error failure_{ErrorCode::unavailable, ""};
   std::uint64_t failed_rounds_ = 0;
   std::map<std::string_view, MonoTime> quiet_until_;
 

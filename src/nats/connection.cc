@@ -243,9 +243,9 @@ void Client::State::on_error(const std::string& sentence) {
   }
   const std::string subject = quoted_in(sentence);
   const bool publishes = sentence.starts_with("Permissions Violation for Publish");
-  const std::string why = "the NATS user may not " +
-                          std::string(publishes ? "publish on " : "subscribe to ") +
-                          shown(subject) + "; allow it in the user's permissions";
+  const std::string why =
+      "the NATS user may not " + std::string(publishes ? "publish on " : "subscribe to ") +
+      shown(subject) + "; allow it in the user's permissions (see Permissions in docs/nats.md)";
   warn("nats_permission_denied", why);
   if (publishes && !subject.empty()) outbox_.on_denied(subject, {ErrorCode::configuration, why});
   if (!publishes) denied_subscription_ = why;

@@ -215,7 +215,7 @@ Error Dialer::refusal(const Link& link, const std::string& sentence) const {
   if (sentence.starts_with("Permissions Violation"))
     return {ErrorCode::configuration,
             "the NATS user may not subscribe to _INBOX.>, where answers "
-            "arrive; allow it in the user's permissions"};
+            "arrive; allow it in the user's permissions (see Permissions in docs/nats.md)"};
   if (sentence.contains("TLS") || sentence.contains("Control Line"))
     return {ErrorCode::configuration, said};
   if (!sentence.starts_with("Authorization") && !sentence.contains("Authentication Expired") &&

@@ -51,7 +51,9 @@ rt::Task<Result<StreamInfo>> find_or_create(JetStream jetstream, StreamConfig co
   if (info) co_return info;
   if (info.error().is(ErrorCode::unsupported))
     co_return fail(ErrorCode::configuration,
-                   info.error().message + "; ask for fewer replicas, or add servers");
+                   info.error().message +
+                       "; ask for fewer replicas (--replicas of a gateway, or replicas=N in "
+                       "--log), or add servers");
   co_return std::unexpected(as_passing(std::move(info).error()));
 }
 

@@ -18,6 +18,8 @@ constexpr Duration kLookInterval = 5s;
 constexpr Duration kWinnerWait = 1s;
 constexpr Duration kWinnerPauseFirst = 100us;
 constexpr Duration kStartPause = 100ms;
+/// The server refuses a publish that expects this, after it has checked the user's permissions.
+constexpr nats::Sequence kSequenceNeverReached = nats::Sequence{1} << 62;
 /// The headers of a publish count towards the server's limits.
 constexpr std::size_t kHeaderRoomBytes = 1'024;
 static_assert(nats::kExpectBytesMax < kHeaderRoomBytes);
@@ -75,6 +77,12 @@ rt::Task<Result<void>> NatsLog::start(MonoTime deadline) {
   if (!state) co_return with_context(state.error(), "opening the commit log at " + describe());
   if (stream_.read_only) co_return Result<void>{};
   WEIR_CO_TRY(safe_);
+  // A writer repeats a refused entry for ever, so a missing permission must show before the first.
+  nats::Outgoing probe{.subject = subject_.empty() ? fresh_subject() : subject_};
+  const auto answer = co_await jetstream_.publish(
+      std::move(probe), {.last_sequence = kSequenceNeverReached}, this->deadline());
+  if (!answer && answer.error().is(ErrorCode::configuration))
+    co_return with_context(answer.error(), "opening the commit log at " + describe());
   if (replicas_ < stream_.replicas)
     parts_.logger.warn("log_has_fewer_replicas",
                        {{"log", describe()},

@@ -117,6 +117,17 @@ TEST_P(NatsLogTest, an_entry_is_the_whole_body_of_the_message_after_its_position
   EXPECT_EQ(as_text(stream.messages.at(2).body.view()), "second");
 }
 
+TEST_P(NatsLogTest, the_start_finds_a_denied_subject_and_stores_nothing) {
+  filled(1);
+  on_.start({"weir-log"});
+  EXPECT_EQ(model_.stream("weir-log")->last, 1u);
+  server_.options().denied_publish = {"weir-log.>"};
+  const Error error = start_error();
+  EXPECT_EQ(error.code, ErrorCode::configuration);
+  EXPECT_THAT(error.message, HasSubstr(model_.stream("weir-log")->messages.at(1).subject));
+  EXPECT_THAT(error.message, HasSubstr("Permissions in docs/nats.md"));
+}
+
 TEST_P(NatsLogTest, a_win_and_a_look_at_the_tail_take_one_request_each) {
   NatsLog& log = filled(1);
   server_.reset_counts();

@@ -32,6 +32,15 @@ api::NewTopic topic_of(const std::string& name, const nats::StreamInfo& first,
           std::move(mark.configs)};
 }
 
+bool wants_limits(const nats::StreamConfig& stream) {
+  return has_no_limit(stream) && has_gateway_subject(stream) && !parse_mark(stream.description);
+}
+
+std::uint64_t messages_gone(const nats::StreamState& before, const nats::StreamState& after) {
+  const std::uint64_t all = before.messages + (std::max(after.last, before.last) - before.last);
+  return all - std::min(all, after.messages);
+}
+
 }  // namespace
 
 struct Discovery::Changes {
@@ -179,8 +188,7 @@ void Discovery::note_oddities(const std::vector<Look>& looks) {
                                               api::find_config(stored->configs, kRetentionBytes));
     for (const auto& [partition, stream] : look.streams) {
       if (partition >= count && strays++ == 0) example = stream.config.name;
-      if (!surveyed_ && !chosen && has_no_limit(stream.config) &&
-          !parse_mark(stream.config.description))
+      if (!surveyed_ && !chosen && wants_limits(stream.config))
         unbounded_.push_back({look.topic, partition});
     }
   }
@@ -188,7 +196,9 @@ void Discovery::note_oddities(const std::vector<Look>& looks) {
   parts_.logger.warn("streams_without_topic",
                      {{"streams", strays},
                       {"first", example},
-                      {"remedy", "create the streams of the lower partitions, or delete these"}});
+                      {"advice",
+                       "they are neither served nor changed; if they are partitions, restore the "
+                       "streams of the lower ones"}});
 }
 
 /// The list of all streams fails if one has no leader, but that of their names does not.
@@ -247,12 +257,14 @@ rt::Task<Result<void>> Discovery::survey(MonoTime deadline) {
 
 rt::Task<Result<void>> Discovery::bound(const PartitionName& name) {
   if (stopping_) co_return fail(ErrorCode::cancelled, "the gateway is stopping");
-  bool changed = false;
+  if (name.partition >= parts_.catalog.known(name.topic).partitions) co_return Result<void>{};
+  // This has the new limits, and the messages from before them.
+  std::optional<nats::StreamInfo> limited;
   const auto limit = [&](nats::StreamInfo& stream) {
-    if (!has_no_limit(stream.config)) return;
+    if (!wants_limits(stream.config)) return;
     for (const std::string_view key : {kRetentionMs, kRetentionBytes})
       apply_retention(stream.config, key, parts_.catalog.retention({}, key));
-    changed = !has_no_limit(stream.config);
+    if (!has_no_limit(stream.config)) limited = stream;
   };
   const std::string stream = stream_name(name.topic, name.partition);
   const Result<void> done =
@@ -260,8 +272,18 @@ rt::Task<Result<void>> Discovery::bound(const PartitionName& name) {
   if (!done)
     parts_.logger.warn("stream_stays_unlimited",
                        {{"stream", stream}, {"error", done.error().message}});
-  else if (changed)
-    parts_.logger.info("stream_limited", {{"stream", stream}});
+  if (!done || !limited) co_return Result<void>{};
+  const auto after = co_await parts_.requests.info(stream, parts_.loop.now() + kStreamRequestWait);
+  const std::string gone =
+      after && *after ? std::to_string(messages_gone(limited->state, (*after)->state)) : "unknown";
+  parts_.logger.warn("stream_limited",
+                     {{"stream", stream},
+                      {"retention_ms", retention_of(limited->config, kRetentionMs)},
+                      {"retention_bytes", retention_of(limited->config, kRetentionBytes)},
+                      {"messages_deleted", gone},
+                      {"advice",
+                       "it had no limit, and got --retention and --retention-bytes; to keep "
+                       "further records, raise retention.ms and retention.bytes of the topic"}});
   co_return Result<void>{};
 }
 

@@ -72,6 +72,14 @@ std::optional<PartitionName> parse_stream_name(std::string_view stream) {
   return name;
 }
 
+bool has_gateway_subject(const nats::StreamConfig& stream) {
+  const std::optional<PartitionName> name = parse_stream_name(stream.name);
+  if (!name || stream.subjects.size() != 1) return false;
+  const std::string& subject = stream.subjects.front();
+  return subject == stream.name + ".data" ||
+         subject == "kafka." + name->topic + "." + std::to_string(name->partition);
+}
+
 std::string name_problem(std::string_view topic, std::int32_t partitions) {
   const std::size_t bytes = stream_name(topic, std::max(partitions, 1) - 1).size();
   if (bytes <= nats::kStreamNameBytesMax) return {};

@@ -25,6 +25,10 @@ struct PartitionName {
 /// Returns nothing for a name that `stream_name` gives to no valid topic.
 std::optional<PartitionName> parse_stream_name(std::string_view stream);
 
+/// Whether the stream has a partition's name, and one of the two subjects that gateways give it.
+/// Any other stream may be another program's, so it is neither limited nor taken unasked.
+bool has_gateway_subject(const nats::StreamConfig& stream);
+
 /// Says why the streams of such a topic cannot be named, or is empty.
 std::string name_problem(std::string_view topic, std::int32_t partitions);
 

@@ -93,8 +93,11 @@ std::string TopicChanges::config_problem(const api::AlterConfig& change) const {
 }
 
 rt::Task<Result<void>> TopicChanges::set_retention(api::TopicInfo topic, api::ConfigMap values,
-                                                   MonoTime deadline) {
+                                                   Former& former, MonoTime deadline) {
   const auto edit = [&](nats::StreamInfo& stream) {
+    api::ConfigMap had = values;
+    for (auto& [key, value] : had) value = retention_of(stream.config, key);
+    former.try_emplace(stream.config.name, std::move(had));
     for (const auto& [key, value] : values) apply_retention(stream.config, key, value);
   };
   const auto update = [&](std::size_t i) {
@@ -104,6 +107,18 @@ rt::Task<Result<void>> TopicChanges::set_retention(api::TopicInfo topic, api::Co
   const auto others = static_cast<std::size_t>(topic.partitions - 1);
   WEIR_CO_TRY(co_await side_by_side(parts_.loop, {others, kStreamsAtOnce, update}));
   co_return co_await update(others);
+}
+
+/// The streams of a topic may differ, and the limit of one could delete messages of another.
+rt::Task<void> TopicChanges::restore_retention(Former former, MonoTime deadline) {
+  const std::vector<Former::value_type> streams(former.begin(), former.end());
+  const auto update = [&](std::size_t i) {
+    const auto edit = [&had = streams[i].second](nats::StreamInfo& stream) {
+      for (const auto& [key, value] : had) apply_retention(stream.config, key, value);
+    };
+    return parts_.requests.update(streams[i].first, edit, deadline);
+  };
+  std::ignore = co_await side_by_side(parts_.loop, {streams.size(), kStreamsAtOnce, update});
 }
 
 TopicChanges::Change TopicChanges::alter(api::AlterConfig change, MonoTime deadline) {
@@ -117,18 +132,17 @@ TopicChanges::Change TopicChanges::alter(api::AlterConfig change, MonoTime deadl
   api::TopicInfo topic = *parts_.core.state().topic(id);
   change.guard_version = topic.config_version;
 
-  api::ConfigMap before;
+  Former former;
   api::ConfigMap wanted;
   for (const auto& [key, value] : change.changes) {
     if (key == kCreationConfig) co_return Refusal::malformed;
     if (key != kRetentionMs && key != kRetentionBytes) continue;
-    before.emplace_back(key, retention_of((*first)->config, key));
     wanted.emplace_back(key, value.value_or(parts_.catalog.retention({}, key)));
   }
   // The streams go first, because the server may refuse.
   if (!wanted.empty()) {
-    if (const Result<void> set = co_await set_retention(topic, wanted, deadline); !set) {
-      std::ignore = co_await set_retention(topic, before, deadline);
+    if (const Result<void> set = co_await set_retention(topic, wanted, former, deadline); !set) {
+      co_await restore_retention(std::move(former), deadline);
       co_return std::unexpected(set.error());
     }
   }
@@ -147,7 +161,7 @@ TopicChanges::Change TopicChanges::alter(api::AlterConfig change, MonoTime deadl
       co_return stored;
     topic = *now;
     for (auto& [key, value] : wanted) value = parts_.catalog.retention(topic.configs, key);
-    WEIR_CO_TRY(co_await set_retention(topic, wanted, deadline));
+    WEIR_CO_TRY(co_await set_retention(topic, wanted, former, deadline));
     WEIR_CO_TRY(co_await parts_.core.barrier(deadline));
     WEIR_CO_TRY(co_await parts_.discovery.settle({topic.name}, deadline));
   }

@@ -12,6 +12,7 @@
 // Tests: gateway/topic_changes_test.cc.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -68,11 +69,17 @@ class TopicChanges {
   rt::Task<Result<void>> remove_unused(std::string topic, std::int32_t partition, Nonce creation,
                                        MonoTime deadline);
   rt::Task<void> remove_surplus(std::string topic, MonoTime deadline);
+  /// Fails if growth would make a partition of a stream that may be another program's.
+  rt::Task<Result<void>> check_way(api::TopicInfo topic, std::int32_t partitions,
+                                   MonoTime deadline);
   Change grow(api::GrowTopic wanted, MonoTime deadline);
 
   Change alter(api::AlterConfig change, MonoTime deadline);
-  rt::Task<Result<void>> set_retention(api::TopicInfo topic, api::ConfigMap values,
+  /// Each stream's name leads to the values that it had.
+  using Former = std::map<std::string, api::ConfigMap>;
+  rt::Task<Result<void>> set_retention(api::TopicInfo topic, api::ConfigMap values, Former& former,
                                        MonoTime deadline);
+  rt::Task<void> restore_retention(Former former, MonoTime deadline);
 
   Change remove(TopicId id, MonoTime deadline);
   rt::Task<Result<void>> remove_stream(std::string stream, MonoTime deadline);

@@ -25,7 +25,16 @@ std::unexpected<Error> in_the_way(const std::string& stream) {
   return fail(ErrorCode::already_exists,
               "the stream " + stream +
                   " would become a partition of the new topic, but it holds records or was made by "
-                  "another program; delete it with a NATS tool, or choose another name");
+                  "another program; choose another name, or fewer partitions");
+}
+
+std::string advice_on_replicas(std::int32_t asked_for, std::int32_t least) {
+  const std::string option = "the gateway was started with --replicas " + std::to_string(least);
+  if (least == 1) return "ask for a lower replication factor.";
+  if (asked_for > least)
+    return "ask for a lower replication factor, though no topic gets fewer replicas than " +
+           std::to_string(least) + ", because " + option + ".";
+  return option + ", so lower that or add NATS servers.";
 }
 
 std::unexpected<Error> too_many(std::int32_t partitions) {
@@ -51,7 +60,8 @@ bool TopicChanges::collides(const std::string& name) const {
 rt::Task<Result<void>> TopicChanges::make_stream(nats::StreamConfig config, MonoTime deadline) {
   const auto stream = co_await parts_.requests.create(std::move(config), deadline);
   if (!stream) co_return std::unexpected(stream.error());
-  if (stream->state.last != 0) co_return in_the_way(stream->config.name);
+  if (stream->state.last != 0 || !has_gateway_subject(stream->config))
+    co_return in_the_way(stream->config.name);
   co_return Result<void>{};
 }
 
@@ -169,10 +179,12 @@ rt::Task<std::vector<api::CreateTopicOutcome>> TopicChanges::create_topics(
                    deadline);
   };
   std::ignore = co_await side_by_side(parts_.loop, {topics.size(), kTopicsAtOnce, work});
-  for (api::CreateTopicOutcome& outcome : outcomes) {
+  for (std::size_t i = 0; i < outcomes.size(); ++i) {
+    api::CreateTopicOutcome& outcome = outcomes[i];
     if (!outcome.failure || !outcome.failure->is(ErrorCode::unsupported)) continue;
     outcome.refusal = Refusal::invalid_replication_factor;
-    outcome.reason = outcome.failure->message + "; ask for a lower replication factor.";
+    outcome.reason = outcome.failure->message + "; " +
+                     advice_on_replicas(topics[i].replication_factor, parts_.options.replicas);
     outcome.failure.reset();
   }
   // A topic that is created on first use has no other place for the sentence.
@@ -190,6 +202,22 @@ rt::Task<std::vector<api::CreateTopicOutcome>> TopicChanges::create_topics(
   co_return outcomes;
 }
 
+rt::Task<Result<void>> TopicChanges::check_way(api::TopicInfo topic, std::int32_t partitions,
+                                               MonoTime deadline) {
+  // The streams that follow the new ones without a gap become partitions too.
+  for (std::int32_t next = topic.partitions; next < api::kPartitionsPerTopicMax; ++next) {
+    const auto stream = co_await parts_.requests.info(stream_name(topic.name, next), deadline);
+    if (!stream) co_return std::unexpected(stream.error());
+    if (!*stream && next >= partitions) break;
+    if (*stream && !has_gateway_subject((*stream)->config))
+      co_return fail(ErrorCode::already_exists,
+                     "the stream " + (*stream)->config.name +
+                         " would become a partition of the topic, but its subject is not one that "
+                         "a gateway gives; ask for fewer partitions");
+  }
+  co_return Result<void>{};
+}
+
 TopicChanges::Change TopicChanges::grow(api::GrowTopic wanted, MonoTime deadline) {
   const auto first = co_await first_stream(wanted.id, deadline);
   if (!first) co_return std::unexpected(first.error());
@@ -200,6 +228,7 @@ TopicChanges::Change TopicChanges::grow(api::GrowTopic wanted, MonoTime deadline
   if (wanted.partitions > kStreamsPerTopicMax) co_return too_many(wanted.partitions);
   if (std::string problem = name_problem(topic.name, wanted.partitions); !problem.empty())
     co_return fail(ErrorCode::too_large, std::move(problem));
+  WEIR_CO_TRY(co_await check_way(topic, wanted.partitions, deadline));
 
   const nats::StreamConfig& model = (*first)->config;
   const Nonce creation = mark_of(**first).creation;
