@@ -78,10 +78,10 @@ ApiClass api_class(std::int16_t api_key) {
       return ApiClass::offset_commit;
     case 9: return ApiClass::offset_fetch;
     case 11:  // JoinGroup
+    case 12:  // Heartbeat
     case 14:  // SyncGroup
       return ApiClass::rebalance;
     case 10:  // FindCoordinator
-    case 12:  // Heartbeat
     case 13:  // LeaveGroup
     case 15:  // DescribeGroups
     case 16:  // ListGroups

@@ -25,6 +25,7 @@ constexpr Harm kHarms[] = {
     {9, K::not_coordinator, "librdkafka never reads the partitions"},
     {11, K::coordinator_not_available, "Sarama's Consume() returns the error"},
     {11, K::coordinator_load_in_progress, "kafkajs reports a crash"},
+    {12, K::coordinator_not_available, "kafkajs stays with a broker that has lost its store"},
     {12, K::coordinator_load_in_progress, "aiokafka stops for good"},
     {14, K::coordinator_load_in_progress, "Java 3.8 and aiokafka fail"},
     {14, K::coordinator_not_available, "kafkajs loses a session time-out, Sarama gives up"},
