@@ -8,7 +8,6 @@ import json
 import pathlib
 import shutil
 import subprocess
-import time
 
 import servers
 from clusterrows import Site, Values
@@ -26,7 +25,7 @@ IN_FLIGHT = 4000  # The default of the Go client.
 SINGLE_RECORDS = 20_000
 MESSAGES_PER_TRIP = 256
 SMALL_MESSAGES = 100 * MESSAGES_PER_TRIP
-DELAY_SECONDS = 0.1
+DELAY_SECONDS = 0.05
 
 
 class Gateway(contextlib.ExitStack):
@@ -105,9 +104,10 @@ def small_messages(site: Site) -> Values:
         gateway.start(f"nats://127.0.0.1:{proxy.port}")
         seconds = []
         for topic, delay in (("near", 0), ("far", DELAY_SECONDS)):
-            proxy.seconds, begun = delay, time.perf_counter()
-            if (records := gateway.context.perf("consume", topic)["records"]) != SMALL_MESSAGES:
-                raise RuntimeError(f"{records} of {SMALL_MESSAGES} records were read")
-            seconds.append(time.perf_counter() - begun)
+            proxy.seconds = delay
+            found = gateway.context.perf("consume", topic)
+            if found["records"] != SMALL_MESSAGES:
+                raise RuntimeError(f"{found['records']} of {SMALL_MESSAGES} records were read")
+            seconds.append(found["seconds"])
         trips = (seconds[1] - seconds[0]) / DELAY_SECONDS
         return {"records_per_s": SMALL_MESSAGES / seconds[0], "trips_per_256": trips / SMALL_MESSAGES * MESSAGES_PER_TRIP}
