@@ -12,10 +12,9 @@ import subprocess
 import servers
 from clusterrows import Site, Values
 from context import Context
-from delayproxy import DelayProxy
 from harness import installs, nats
 from harness.broker import Broker
-from harness.old_gateway import OldGateway, batch_of, stamped
+from harness.old_gateway import OldGateway, batch_of, stamped, stream_of
 from harness.stores import Streams
 
 GO_CLIENT = "github.com/nats-io/nats.go@v1.56.0"
@@ -25,7 +24,6 @@ IN_FLIGHT = 4000  # The default of the Go client.
 SINGLE_RECORDS = 20_000
 MESSAGES_PER_TRIP = 256
 SMALL_MESSAGES = 100 * MESSAGES_PER_TRIP
-DELAY_SECONDS = 0.05
 
 
 class Gateway(contextlib.ExitStack):
@@ -37,16 +35,14 @@ class Gateway(contextlib.ExitStack):
         super().__init__()
         self._directory = site.directory
         self.context = Context(self, site.program, 0)
-
-    def start_nats(self) -> None:
         self.server = nats.Server()
         self.callback(self.server.stop)
         self.old = OldGateway(self.enter_context(self.server.start().client()))
 
-    def start(self, url: str) -> None:
+    def start(self) -> None:
         self._directory.mkdir(parents=True, exist_ok=True)
         self.callback(shutil.rmtree, self._directory)
-        self._broker = Broker(self._directory, Streams(url))
+        self._broker = Broker(self._directory, Streams(self.server.url))
         self._broker.program = servers.Weir.binary
         self.callback(self._broker.kill)
         self._broker.start()
@@ -67,9 +63,8 @@ class Gateway(contextlib.ExitStack):
 
 def throughput(site: Site) -> Values:
     with Gateway(site) as gateway:
-        gateway.start_nats()
         gateway.create("plain", "kafka")
-        gateway.start(gateway.server.url)
+        gateway.start()
         plain = gateway.publish("plain", RECORDS, IN_FLIGHT)["mb_per_s"]
         # What is still to be written of one side is not written at the cost of the other.
         gateway.old.client.api("STREAM.PURGE.kafka-plain-0")
@@ -80,9 +75,8 @@ def throughput(site: Site) -> Values:
 
 def one_in_flight(site: Site) -> Values:
     with Gateway(site) as gateway:
-        gateway.start_nats()
         gateway.create("plain", "kafka")
-        gateway.start(gateway.server.url)
+        gateway.start()
         plain = gateway.publish("plain", SINGLE_RECORDS, 1)
         own = gateway.context.perf("produce", "kafka", raw=True, connections=1, window=1, batch_bytes=1,
                                    bytes=SINGLE_RECORDS * RECORD_BYTES)["latency_ms"]
@@ -91,23 +85,18 @@ def one_in_flight(site: Site) -> Values:
 
 
 def small_messages(site: Site) -> Values:
-    """Reads two equal topics, the second with a delay on each answer of the server. The extra time counts the round trips."""
+    """Counts each request about the stream that the server sees as a round trip, even if several travel together."""
     with Gateway(site) as gateway:
-        gateway.start_nats()
-        batch = batch_of([bytes(200)])
-        for topic in ("near", "far"):
-            gateway.create(topic)
-            subject = gateway.old.subject(topic)
-            for offset in range(SMALL_MESSAGES):
-                gateway.old.client.publish(subject, stamped(batch, offset))
-        proxy = gateway.enter_context(contextlib.closing(DelayProxy(gateway.server.port)))
-        gateway.start(f"nats://127.0.0.1:{proxy.port}")
-        seconds = []
-        for topic, delay in (("near", 0), ("far", DELAY_SECONDS)):
-            proxy.seconds = delay
-            found = gateway.context.perf("consume", topic)
-            if found["records"] != SMALL_MESSAGES:
-                raise RuntimeError(f"{found['records']} of {SMALL_MESSAGES} records were read")
-            seconds.append(found["seconds"])
-        trips = (seconds[1] - seconds[0]) / DELAY_SECONDS
-        return {"records_per_s": SMALL_MESSAGES / seconds[0], "trips_per_256": trips / SMALL_MESSAGES * MESSAGES_PER_TRIP}
+        gateway.create("small")
+        batch, subject, client = batch_of([bytes(200)]), gateway.old.subject("small"), gateway.old.client
+        for offset in range(SMALL_MESSAGES):
+            client.publish(subject, stamped(batch, offset))
+        gateway.start()
+        # The gateway opens the partition, which it does only once.
+        subprocess.run([site.program, "consume", "small", "--from", "end", *gateway.client_options()], check=True)
+        client.subscribe("$JS.API.>")
+        found = gateway.context.perf("consume", "small")
+        if found["records"] != SMALL_MESSAGES:
+            raise RuntimeError(f"{found['records']} of {SMALL_MESSAGES} records were read")
+        requests = sum(message.subject.endswith(f".{stream_of('small')}") for message in client.heard())
+        return {"records_per_s": found["per_second"], "trips_per_256": requests / SMALL_MESSAGES * MESSAGES_PER_TRIP}

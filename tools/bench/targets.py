@@ -46,6 +46,6 @@ TARGETS = {
     "n-catch-up": [("p99_by_tail", "below", 1.2)],
     "q-produce": [("mb_per_s_by_plain", "above", 1)],
     "q-one": [("p50_by_plain", "below", 1.3)],
-    # The first fetch adds a few round trips to the hundred, and the count is derived from times.
+    # Asking for the bounds of the partition adds a few round trips to the hundred.
     "q-fetch": [("trips_per_256", "below", 1.1)],
 }
