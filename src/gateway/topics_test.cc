@@ -171,6 +171,26 @@ TEST(Discovery, shrinks_a_topic_late_and_never_to_a_gap) {
   EXPECT_EQ(a.partitions("gap"), 4);
 }
 
+TEST(Discovery, tells_of_streams_that_are_gone_and_invents_no_end_for_them) {
+  GatewayRig rig;
+  Gateway& a = rig.start("a");
+  ASSERT_TRUE(rig.remove(a, rig.create(a, {"wanted", 20, 1, {}}).id).ok());
+  const TopicId id = rig.create(a, {"t", 4, 1, {}}).id;
+  for (const char* stream : {"kafka-t-3", "kafka-t-1"})
+    ASSERT_TRUE(rig.run(rig.jetstream.delete_stream(stream, rig.soon())));
+  rig.world.run_for(20s);
+  ASSERT_TRUE(rig.run(a.node, a.engine.barrier(a.soon(), {{.name = "t", .partitions = {2, 3}}})));
+  EXPECT_TRUE(a.engine.catalog().partition({id, PartitionIndex(2)}));
+  EXPECT_FALSE(a.engine.catalog().partition({id, PartitionIndex(3)}));
+  rig.world.run_for(1s);
+  EXPECT_TRUE(a.logger.text.contains("topic_lacks_streams topic=t "));
+
+  ASSERT_TRUE(rig.run(rig.jetstream.delete_stream("kafka-t-0", rig.soon())));
+  rig.world.run_for(1s);
+  EXPECT_TRUE(a.logger.text.contains("topic_vanished topic=t "));
+  EXPECT_FALSE(a.logger.text.contains("topic=wanted")) << a.logger.text;
+}
+
 TEST(Discovery, keeps_a_topic_whose_creation_time_an_old_server_changes) {
   GatewayRig rig({.version = nats::sim::kOldServer});
   rig.create_old("t", 0, 1);

@@ -6,6 +6,7 @@
 #include "base/ensure.h"
 #include "broker/error_map.h"
 #include "broker/topic_names.h"
+#include "wire/list_offsets.h"
 
 namespace weir::broker {
 namespace {
@@ -43,8 +44,12 @@ Lookup TopicView::find_in(const api::TopicInfo* topic, bool has_name,
   const bool proved = barrier_ && barrier_->has_value();
   if (must_be_fresh_ && !proved) return unproved();
   if (topic && !partition) return {.topic = topic};
-  if (topic && *partition >= 0 && *partition < topic->partitions)
-    return {.topic = topic, .at = {topic->id, PartitionIndex(*partition)}};
+  if (topic && *partition >= 0 && *partition < topic->partitions) {
+    const api::PartitionRef at{topic->id, PartitionIndex(*partition)};
+    // A gateway's topic can lack the stream of a partition, which then has no offsets to tell.
+    if (access_.context().api_key != wire::ListOffsetsRequest::kApiKey || catalog().partition(at))
+      return {.topic = topic, .at = at};
+  }
   if (!proved) return unproved();
   return {.finding = Finding::unknown,
           .error = has_name ? KafkaError::unknown_topic_or_partition : KafkaError::unknown_topic_id,
@@ -79,9 +84,9 @@ std::string TopicView::colliding_with(std::string_view name) const {
 }
 
 api::PartitionInfo TopicView::partition(const Lookup& found) const {
-  const std::optional<api::PartitionInfo> info = catalog().partition(found.at);
-  ENSURE(info.has_value());
-  return *info;
+  ENSURE(found.topic != nullptr);
+  // A gateway knows nothing of a partition whose stream is missing.
+  return catalog().partition(found.at).value_or(api::PartitionInfo());
 }
 
 std::vector<api::ProducerInfo> TopicView::producers(const Lookup& found) const {

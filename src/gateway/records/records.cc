@@ -231,6 +231,7 @@ rt::Task<Result<void>> Records::catch_up(std::vector<api::PartitionRef> partitio
 std::optional<api::PartitionInfo> Records::partition(api::PartitionRef at) const {
   if (inner_->partitions.refusal_of(at) != api::Refusal::none) return std::nullopt;
   const Partition* partition = inner_->partitions.find(at);
+  if (partition != nullptr && partition->missing) return std::nullopt;
   return partition != nullptr ? partition->info() : api::PartitionInfo();
 }
 

@@ -19,6 +19,8 @@ constexpr Duration kSuspectsWait = 10s;
 constexpr Duration kSurveyWait = 60s;
 /// The start waits this long for limits to be set, and the rest is set while the gateway serves.
 constexpr Duration kBoundingWait = 5s;
+/// Streams that are missing for less than this are taken for a deletion that is under way.
+constexpr Duration kLackPatience = 15s;
 /// A topic that was made anew takes three rounds: to remove it, to add it, and to find it right.
 constexpr int kRoundsMax = 6;
 
@@ -32,19 +34,12 @@ api::NewTopic topic_of(const std::string& name, const nats::StreamInfo& first,
           std::move(mark.configs)};
 }
 
-bool wants_limits(const nats::StreamConfig& stream) {
-  return has_no_limit(stream) && has_gateway_subject(stream) && !parse_mark(stream.description);
-}
-
-std::uint64_t messages_gone(const nats::StreamState& before, const nats::StreamState& after) {
-  const std::uint64_t all = before.messages + (std::max(after.last, before.last) - before.last);
-  return all - std::min(all, after.messages);
-}
-
 }  // namespace
 
 struct Discovery::Changes {
   std::vector<TopicId> removed;
+  /// These removed topics have lost their stream 0.
+  std::map<TopicId, std::string> vanished;
   std::vector<api::GrowTopic> grown;
   std::vector<api::NewTopic> added;
   /// Each added topic has its look here.
@@ -61,9 +56,26 @@ bool Discovery::has_stayed_short(const Look& look, std::int32_t partitions) {
   return parts_.loop.now() - shortage.since >= kShrinkPatience;
 }
 
+void Discovery::note_lack(const Look& look, const Plan& plan) {
+  if (look.known.id.is_nil() || plan.step == Plan::Step::remove ||
+      look.streams.contains(look.known.partitions - 1)) {
+    lacks_.erase(look.topic);
+    return;
+  }
+  Lack& lack = lacks_.try_emplace(look.topic, Lack{parts_.loop.now()}).first->second;
+  if (parts_.loop.now() - lack.since < kLackPatience || std::exchange(lack.told, true)) return;
+  parts_.logger.warn("topic_lacks_streams",
+                     {{"topic", look.topic},
+                      {"advice",
+                       "if a deletion of the topic was broken off, delete it again; otherwise "
+                       "restore its streams"}});
+}
+
 void Discovery::decide(const Look& look, Changes& changes) {
   using enum Plan::Step;
   const Plan plan = plan_for(look.known, look.streams);
+  note_lack(look, plan);
+  if (plan.step == remove) changes.vanished.emplace(look.known.id, look.topic);
   if (plan.step != shrink) shortages_.erase(look.topic);
   if (plan.step != remove && look.streams.contains(0))
     parts_.catalog.note_stream(look.known.id, look.streams.at(0));
@@ -114,8 +126,17 @@ rt::Task<Result<std::vector<std::string>>> Discovery::follow(std::vector<Look> l
       decide(looks[next++], changes);
     for (const Look* look : changes.looks) WEIR_CO_TRY(co_await adopt_leftovers(*look, deadline));
     // A refusal of these two means that another gateway was faster.
-    for (const api::Outcome& outcome : co_await admin.delete_topics(changes.removed, deadline))
-      if (outcome.failure) co_return std::unexpected(*outcome.failure);
+    const auto removed = co_await admin.delete_topics(changes.removed, deadline);
+    for (std::size_t i = 0; i < removed.size(); ++i) {
+      if (removed[i].failure) co_return std::unexpected(*removed[i].failure);
+      const auto gone = changes.vanished.find(changes.removed[i]);
+      if (!removed[i].ok() || gone == changes.vanished.end()) continue;
+      parts_.logger.warn("topic_vanished",
+                         {{"topic", gone->second},
+                          {"advice",
+                           "its first stream was deleted, and no gateway has reported that; if "
+                           "nobody meant to delete the topic, restore its streams"}});
+    }
     for (const api::Outcome& outcome : co_await admin.create_partitions(changes.grown, deadline))
       if (outcome.failure) co_return std::unexpected(*outcome.failure);
     const auto added = co_await admin.create_topics(std::move(changes.added), deadline);
@@ -174,33 +195,6 @@ rt::Task<Result<void>> Discovery::settle(std::vector<std::string> topics, MonoTi
 
 // --- all streams ---
 
-void Discovery::note_oddities(const std::vector<Look>& looks) {
-  std::size_t strays = 0;
-  std::string example;
-  for (const Look& look : looks) {
-    const std::int32_t count =
-        look.streams.contains(0)
-            ? count_partitions(look.streams, std::max(look.known.partitions, 1))
-            : 0;
-    // A topic that asks for no limit keeps none.
-    const api::TopicInfo* stored = parts_.core.state().topic(look.topic);
-    const bool chosen = stored != nullptr && (api::find_config(stored->configs, kRetentionMs) ||
-                                              api::find_config(stored->configs, kRetentionBytes));
-    for (const auto& [partition, stream] : look.streams) {
-      if (partition >= count && strays++ == 0) example = stream.config.name;
-      if (!surveyed_ && !chosen && wants_limits(stream.config))
-        unbounded_.push_back({look.topic, partition});
-    }
-  }
-  if (std::exchange(strays_, strays) == strays || strays == 0) return;
-  parts_.logger.warn("streams_without_topic",
-                     {{"streams", strays},
-                      {"first", example},
-                      {"advice",
-                       "they are neither served nor changed; if they are partitions, restore the "
-                       "streams of the lower ones"}});
-}
-
 /// The list of all streams fails if one has no leader, but that of their names does not.
 rt::Task<Result<void>> Discovery::survey_by_names(MonoTime deadline) {
   const auto names = co_await parts_.jetstream.stream_names(deadline);
@@ -253,46 +247,6 @@ rt::Task<Result<void>> Discovery::survey(MonoTime deadline) {
     if (!parts_.catalog.known(topic).created) suspects_.insert(topic);
   if (!std::exchange(surveyed_, true)) scope_.spawn(bound_streams(std::exchange(unbounded_, {})));
   co_return Result<void>{};
-}
-
-rt::Task<Result<void>> Discovery::bound(const PartitionName& name) {
-  if (stopping_) co_return fail(ErrorCode::cancelled, "the gateway is stopping");
-  if (name.partition >= parts_.catalog.known(name.topic).partitions) co_return Result<void>{};
-  // This has the new limits, and the messages from before them.
-  std::optional<nats::StreamInfo> limited;
-  const auto limit = [&](nats::StreamInfo& stream) {
-    if (!wants_limits(stream.config)) return;
-    for (const std::string_view key : {kRetentionMs, kRetentionBytes})
-      apply_retention(stream.config, key, parts_.catalog.retention({}, key));
-    if (!has_no_limit(stream.config)) limited = stream;
-  };
-  const std::string stream = stream_name(name.topic, name.partition);
-  const Result<void> done =
-      co_await parts_.requests.update(stream, limit, parts_.loop.now() + kSuspectsWait);
-  if (!done)
-    parts_.logger.warn("stream_stays_unlimited",
-                       {{"stream", stream}, {"error", done.error().message}});
-  if (!done || !limited) co_return Result<void>{};
-  const auto after = co_await parts_.requests.info(stream, parts_.loop.now() + kStreamRequestWait);
-  const std::string gone =
-      after && *after ? std::to_string(messages_gone(limited->state, (*after)->state)) : "unknown";
-  parts_.logger.warn("stream_limited",
-                     {{"stream", stream},
-                      {"retention_ms", retention_of(limited->config, kRetentionMs)},
-                      {"retention_bytes", retention_of(limited->config, kRetentionBytes)},
-                      {"messages_deleted", gone},
-                      {"advice",
-                       "it had no limit, and got --retention and --retention-bytes; to keep "
-                       "further records, raise retention.ms and retention.bytes of the topic"}});
-  co_return Result<void>{};
-}
-
-rt::Task<void> Discovery::bound_streams(std::vector<PartitionName> streams) {
-  bounding_ = true;
-  const auto work = [&](std::size_t i) { return bound(streams[i]); };
-  std::ignore = co_await side_by_side(parts_.loop, {streams.size(), kStreamsAtOnce, work});
-  bounding_ = false;
-  bounded_.notify_all();
 }
 
 // --- when to look ---

@@ -65,6 +65,11 @@ class Discovery {
     std::int32_t partitions = 0;
     MonoTime since;
   };
+  /// The last stream of a topic has been missing since this time.
+  struct Lack {
+    MonoTime since;
+    bool told = false;
+  };
   struct Changes;
 
   rt::Task<void> run();
@@ -77,6 +82,7 @@ class Discovery {
   /// Proposes what the looks call for, and returns the topics that it was about.
   rt::Task<Result<std::vector<std::string>>> follow(std::vector<Look> looks, MonoTime deadline);
   void decide(const Look& look, Changes& changes);
+  void note_lack(const Look& look, const Plan& plan);
   bool has_stayed_short(const Look& look, std::int32_t partitions);
   rt::Task<Result<void>> adopt_leftovers(const Look& look, MonoTime deadline);
   void note_oddities(const std::vector<Look>& looks);
@@ -86,6 +92,7 @@ class Discovery {
   Parts parts_;
   std::set<std::string> suspects_;
   std::map<std::string, Shortage> shortages_;
+  std::map<std::string, Lack> lacks_;
   MonoTime survey_due_;
   /// The streams without a limit are collected until the first survey has succeeded.
   std::vector<PartitionName> unbounded_;
