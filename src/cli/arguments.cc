@@ -19,8 +19,11 @@ std::unexpected<Error> unknown_option(const CommandSpec& command, std::string_vi
 
 Result<void> check_positionals(const CommandSpec& command, const Arguments& arguments) {
   std::size_t count = arguments.positionals.size();
-  if (count < command.positionals_min)
-    return wrong("it needs " + std::string(command.positionals) + ", which is missing");
+  if (count < command.positionals_min) {
+    std::string_view missing = command.positionals;
+    for (std::size_t i = 0; i < count; ++i) missing.remove_prefix(missing.find(' ') + 1);
+    return wrong("it needs " + std::string(missing) + ", which is missing");
+  }
   if (count > command.positionals_max)
     return wrong("'" + arguments.positionals[command.positionals_max] +
                  "' is one word too many; options begin with --");

@@ -57,11 +57,17 @@ class Printer final : public mirror::DiffObserver {
 
   void topic_differs(const std::string& topic, std::array<std::int32_t, 2> partitions) override;
   void record_differs(const client::TopicPartition& at, const Finding& finding) override;
+  void records_deleted(const client::TopicPartition& at, std::size_t side,
+                       std::uint64_t count) override;
   void report(const mirror::DiffSummary& so_far) override;
   /// Prints the last lines, and returns whether the clusters differ.
   bool conclude(const mirror::DiffSummary& summary);
 
  private:
+  bool may_delete(std::size_t side) const {
+    const Settings& settings = session_.settings;
+    return settings.has("allow-deleted") && settings.text("allow-deleted") != kSideWords[1 - side];
+  }
   void print(const client::TopicPartition& at, const Finding& finding, const std::string& word);
 
   Session& session_;
@@ -102,6 +108,22 @@ void Printer::record_differs(const client::TopicPartition& at, const Finding& fi
   ++counts_[word];
   if (word == "different" && differing_parts(*a, *b, false).empty()) ++only_timestamps_;
   if (left_-- > 0) print(at, finding, word);
+}
+
+void Printer::records_deleted(const client::TopicPartition& at, std::size_t side,
+                              std::uint64_t count) {
+  if (may_delete(side) || left_-- <= 0) return;
+  if (session_.json())
+    (void)print_json(session_, {{"kind", "deleted"},
+                                {"topic", json_text(at.topic)},
+                                {"partition", at.partition.value},
+                                {"side", kSideWords[side]},
+                                {"records", count}});
+  else
+    (void)session_.console.out(printable(at.topic) + " partition " +
+                               std::to_string(at.partition.value) + ": the " + kSideWords[side] +
+                               " has deleted " + counted(count, "record") + " that the " +
+                               kSideWords[1 - side] + " still holds\n");
 }
 
 void Printer::print(const client::TopicPartition& at, const Finding& finding,
@@ -145,14 +167,20 @@ void Printer::report(const mirror::DiffSummary& so_far) {
 
 bool Printer::conclude(const mirror::DiffSummary& summary) {
   const bool records_differ = !counts_.empty();
+  const auto has_lost = [&](std::size_t side) {
+    return summary.counts.deleted[side] > 0 && !may_delete(side);
+  };
+  const bool differs = records_differ || topics_ > 0 || has_lost(kA) || has_lost(kB);
   boost::json::object object{{"kind", "summary"},
-                             {"same", !records_differ && topics_ == 0},
+                             {"same", !differs},
                              {"topics", summary.topics},
                              {"partitions", summary.partitions},
                              {"equal", summary.counts.equal},
-                             {"removed", summary.counts.removed},
+                             {"compacted", summary.counts.compacted},
+                             {"deleted_in_source", summary.counts.deleted[kA]},
+                             {"deleted_in_target", summary.counts.deleted[kB]},
                              {"behind", tolerated_}};
-  std::string text = std::string(records_differ || topics_ > 0 ? "different: " : "same: ") +
+  std::string text = std::string(differs ? "different: " : "same: ") +
                      counted(summary.topics, "topic") + ", " +
                      counted(summary.partitions, "partition") + ", " +
                      counted(summary.counts.equal, "equal record");
@@ -160,19 +188,29 @@ bool Printer::conclude(const mirror::DiffSummary& summary) {
     object[word] = counts_[word];
     if (counts_[word] > 0) text += ", " + std::to_string(counts_[word]) + " " + word;
   }
-  if (summary.counts.removed > 0)
-    text += ", " + std::to_string(summary.counts.removed) + " removed on one side";
+  for (const std::size_t side : {kA, kB})
+    if (summary.counts.deleted[side] > 0)
+      text += ", " + std::to_string(summary.counts.deleted[side]) + " deleted in the " +
+              kSideWords[side];
+  if (summary.counts.compacted > 0)
+    text += ", " + std::to_string(summary.counts.compacted) + " compacted away on one side";
   if (tolerated_ > 0) text += ", " + std::to_string(tolerated_) + " not yet on both sides";
   (void)(session_.json() ? print_json(session_, object) : session_.console.out(text + "\n"));
   (void)session_.console.flush();
   if (left_ < 0) session_.note("not all records are shown; --limit shows more");
+  for (const std::size_t side : {kA, kB})
+    if (has_lost(side))
+      session_.note(std::string("retention or a trim has deleted records in the ") +
+                    kSideWords[side] + "; if nobody needs them there, --allow-deleted " +
+                    (summary.counts.deleted[1 - side] > 0 ? "both" : kSideWords[side]) +
+                    " accepts that");
   if (only_timestamps_ > 0)
     session_.note("some records differ only in their timestamps; --ignore-timestamps accepts that");
   if (records_differ && summary.overflowed)
     session_.note(
         "some records were judged before their partners could come; a larger --window "
         "waits longer");
-  return records_differ || topics_ > 0;
+  return differs;
 }
 
 }  // namespace
@@ -185,6 +223,7 @@ rt::Task<ExitStatus> diff_clusters(Session& session, client::Cluster& target) {
                                 {.topics = selection_of(settings, "topic"),
                                  .timestamps = !settings.flag("ignore-timestamps"),
                                  .order = !settings.flag("ignore-order"),
+                                 .restored_copy = settings.flag("restored-copy"),
                                  .wait = settings.duration("wait").value_or(Duration::max()),
                                  .window = static_cast<std::size_t>(settings.integer("window")),
                                  .patience = settings.duration("timeout")},

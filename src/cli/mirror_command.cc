@@ -24,11 +24,12 @@ std::string status_line(const mirror::MirrorStatus& status) {
   std::string line = counted(status.topics, "topic") + ", " +
                      counted(status.partitions, "partition") + ", " +
                      counted(status.groups, "group") + ": copied " +
-                     counted(status.records, "record") + " (" + rounded_size(status.bytes) + "), ";
-  if (status.lag == 0)
-    line += "no lag";
-  else
-    line += "lag " + std::to_string(status.lag) + ", most in " + printable(status.furthest_behind);
+                     counted(status.records, "record") + " (" + rounded_size(status.bytes) + ")";
+  // People wait for these words, and the lag of what has failed is not known.
+  if (status.lag == 0 && status.failures == 0) line += ", no lag";
+  if (status.lag > 0)
+    line +=
+        ", lag " + std::to_string(status.lag) + ", most in " + printable(status.furthest_behind);
   if (status.overtaken > 0) line += "; " + counted(status.overtaken, "offset") + " deleted unread";
   if (status.failures > 0) line += "; " + counted(status.failures, "failure");
   return line + "\n";
@@ -70,6 +71,7 @@ Result<mirror::MirrorOptions> options_of(const Settings& settings) {
                                 .rights = !settings.flag("no-rights"),
                                 .append = settings.flag("append"),
                                 .until_caught_up = settings.flag("until-caught-up"),
+                                .allow_deleted = settings.has("allow-deleted"),
                                 .patience = settings.duration("timeout")};
   const auto is_allowed = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-';

@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "cli/pair_commands.h"
+#include "cli/security/remedies.h"
 #include "mirror/side.h"
 
 namespace weir::cli {
@@ -80,10 +81,15 @@ void note_pair_error(const Session& session, const client::Cluster& target, cons
   const bool of_target = line.starts_with(mirror::kTarget);
   if (line.ends_with('.')) line.pop_back();
   if (of_target || line.starts_with(mirror::kSource)) {
-    const std::string_view next =
-        next_step(error, (of_target ? target : session.cluster).has_answered(), {});
-    if (!next.empty())
-      line.append("; ").append(for_side(next, of_target ? PairSide::target : PairSide::source));
+    const PairSide side = of_target ? PairSide::target : PairSide::source;
+    const client::Cluster& cluster = of_target ? target : session.cluster;
+    std::string_view next = next_step(error, cluster.has_answered(), {});
+    const std::string user = prefix_of(side) + "user";
+    if (const auto& credentials = cluster.options().credentials;
+        credentials &&
+        (!session.settings.has(user) || session.settings.text(user) != credentials->user))
+      next = remedy_in_file(error).value_or(next);
+    if (!next.empty()) line.append("; ").append(for_side(next, side));
   }
   session.note(line);
 }

@@ -43,6 +43,11 @@ constexpr OptionSpec kMirrorOptions[] = {
     {.name = "until-caught-up",
      .kind = OptionKind::flag,
      .help = "End when everything is copied that the source holds now."},
+    {.name = "allow-deleted",
+     .kind = OptionKind::choice,
+     .value_name = "target",
+     .help = "It is no failure if the target deletes copied records that the source still holds.",
+     .choices = "target"},
     {.name = "append",
      .kind = OptionKind::flag,
      .help = "Go on behind records that others have written to the target so far."},
@@ -70,6 +75,15 @@ constexpr OptionSpec kDiffOptions[] = {
     {.name = "allow-behind",
      .kind = OptionKind::flag,
      .help = "Records that one side lacks at the end of a partition are no difference."},
+    {.name = "allow-deleted",
+     .kind = OptionKind::choice,
+     .value_name = "source|target|both",
+     .help = "Old records that this side has deleted and the other holds are no difference.",
+     .choices = "source|target|both"},
+    {.name = "restored-copy",
+     .kind = OptionKind::flag,
+     .help =
+         "One side was restored from a backup of the other, so their topics have the same ids."},
     {.name = "ignore-timestamps",
      .kind = OptionKind::flag,
      .help = "Compare only keys, values and headers."},
@@ -108,7 +122,10 @@ constexpr CommandSpec kMirror = {
         "The mirror keeps its progress in the topic _weir-mirror-NAME on the target, and goes on\n"
         "there after any kind of stop. With SOURCE and TARGET swapped, it copies back only what "
         "was\n"
-        "written since. The status is 1 if something could not be copied.",
+        "written since. The status is 1 if something could not be copied. With --until-caught-up "
+        "it\n"
+        "is also 1 if a --topic or --group selects nothing, or the target has deleted copied "
+        "records.",
     .positionals = "SOURCE TARGET",
     .positionals_min = 2,
     .positionals_max = 2,
@@ -125,7 +142,7 @@ constexpr CommandSpec kDiff = {
         "SOURCE and TARGET are brokers, as HOST:PORT[,…]. The committed records that they hold "
         "now\n"
         "are compared by content, partition by partition, while applications may go on writing.\n"
-        "Offsets may differ, and so may what retention and compaction have removed.\n\n"
+        "Offsets may differ, and so may what compaction has removed.\n\n"
         "The status is 0 if they are the same, 1 if they differ, and 2 if there was trouble.",
     .positionals = "SOURCE TARGET",
     .positionals_min = 2,

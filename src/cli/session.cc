@@ -91,6 +91,15 @@ std::string without_units(std::string_view key, const std::string& value) {
   return value;
 }
 
+std::string_view about_unsupported(std::string_view message) {
+  if (message.contains("has no transactions")) return "";
+  if (message.contains("TransactionsRequest: the broker does not offer") ||
+      message.contains("DescribeProducersRequest: the broker does not offer"))
+    return "this cluster offers no transactions, or no way to look at them; a gateway to NATS has "
+           "none";
+  return "the broker is too old or too new for this command";
+}
+
 }  // namespace
 
 std::span<const OptionSpec> cluster_options() { return kClusterOptions; }
@@ -117,6 +126,9 @@ ExitStatus Session::fail(const Error& error, const Advice& advice) const {
   std::string line = error.message;
   if (line.ends_with('.')) line.pop_back();
   std::string_view next = next_step(error, cluster.has_answered(), advice);
+  if (const auto& credentials = cluster.options().credentials;
+      credentials && (!settings.has("user") || settings.text("user") != credentials->user))
+    next = remedy_in_file(error).value_or(next);
   if (!next.empty()) line.append("; ").append(next);
   note(line);
   return ExitStatus::failed;
@@ -145,7 +157,7 @@ std::string_view next_step(const Error& error, bool answered, const Advice& advi
     case ErrorCode::timed_out: return "--timeout gives it longer";
     case ErrorCode::unavailable: return "the broker's log and its /readyz page say more";
     case ErrorCode::closed: return "the broker went away; try again";
-    case ErrorCode::unsupported: return "the broker is too old or too new for this command";
+    case ErrorCode::unsupported: return about_unsupported(error.message);
     case ErrorCode::corrupt: return "`weir verify` checks what the store holds";
     default: return "";
   }

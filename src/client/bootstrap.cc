@@ -20,6 +20,9 @@ bool is_host_character(char c) {
 }  // namespace
 
 Result<rt::Endpoint> parse_endpoint(std::string_view text) {
+  // The rest of a URL is not repeated, because it may hold a password.
+  if (const std::size_t end = text.find("://"); end != std::string_view::npos)
+    return bad_endpoint(std::string(text.substr(0, end)) + "://…", "is a URL");
   std::string_view host;
   std::string_view rest;
   if (text.starts_with('[')) {
@@ -47,6 +50,10 @@ Result<rt::Endpoint> parse_endpoint(std::string_view text) {
 }
 
 Result<std::vector<rt::Endpoint>> parse_bootstrap(std::string_view text) {
+  if (text.starts_with("nats://"))
+    return fail(ErrorCode::invalid_argument,
+                "this must be the Kafka address of a broker, as HOST:PORT, and not a URL of NATS; "
+                "start `weir gateway --nats URL`, and give the gateway's address");
   std::vector<rt::Endpoint> endpoints;
   while (!text.empty()) {
     std::size_t comma = text.find(',');

@@ -20,7 +20,7 @@ TEST(ParseEndpoint, says_what_is_wrong) {
   for (Case c :
        {Case{"localhost", "no port"}, Case{"::1:9092", "brackets"}, Case{"[::1:9092", "bracket"},
         Case{"h:70000", "65535"}, Case{"h:", "65535"}, Case{"h:1x", "65535"},
-        Case{"http://h:1", "several colons"}, Case{"a b:1", "host name"}}) {
+        Case{"http://h:1", "is a URL"}, Case{"a b:1", "host name"}}) {
     Result<rt::Endpoint> endpoint = parse_endpoint(c.text);
     ASSERT_FALSE(endpoint) << c.text;
     EXPECT_NE(endpoint.error().message.find(c.part), std::string::npos) << endpoint.error().message;

@@ -59,7 +59,7 @@ bool Comparison::add(std::size_t side, Digest record) {
   Records& other = sides_[1 - side];
   const bool has_key = rules_.compacted && record.key.bytes >= 0;
   if (const auto earlier = own.by_key.find(record.key.hash); has_key && earlier != own.by_key.end())
-    if (is_due(side, take(side, own.waiting.find(earlier->second)).record)) ++counts_.removed;
+    if (is_due(side, take(side, own.waiting.find(earlier->second)).record)) ++counts_.compacted;
   const std::uint64_t content = content_of(record);
   // The best partner among equal records is one that keeps the order.
   auto partner = other.by_content.lower_bound({content, other.last_match});
@@ -110,8 +110,11 @@ bool Comparison::has_open_questions() const {
 
 /// Only one side can have older records where the two began at different places. If the other's
 /// start lies among equal records, some of these are left over behind the first match.
-bool Comparison::is_excused(std::size_t side, const Waiting& item) {
-  if (rules_.compacted && item.record.value.bytes < 0 && item.gap != UINT64_MAX) return true;
+bool Comparison::count_if_removed(std::size_t side, const Waiting& item) {
+  if (rules_.compacted && item.record.value.bytes < 0 && item.gap != UINT64_MAX) {
+    ++counts_.compacted;
+    return true;
+  }
   const auto beginning =
       beginnings_.find(item.content == first_content_ ? 0 : std::min(item.gap, gaps_));
   if (beginning == beginnings_.end() || beginning->second == 1 - side ||
@@ -119,6 +122,7 @@ bool Comparison::is_excused(std::size_t side, const Waiting& item) {
     return false;
   beginning->second = side;
   ++sides_[side].older;
+  ++counts_.deleted[1 - side];
   return true;
 }
 
@@ -141,10 +145,7 @@ void Comparison::give_up_one(std::array<bool, 2> ended) {
   // Before the first match, a record that both sides have in different forms is not an older one.
   const bool faces_itself = faces_one && resembles(item.record, others.begin()->second.record) &&
                             item.record.timestamp == others.begin()->second.record.timestamp;
-  if (!faces_itself && is_excused(side, item)) {
-    ++counts_.removed;
-    return;
-  }
+  if (!faces_itself && count_if_removed(side, item)) return;
   Finding finding;
   if (faces_one && resembles(item.record, others.begin()->second.record)) {
     finding.kind = Finding::Kind::different;

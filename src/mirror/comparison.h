@@ -70,8 +70,10 @@ struct ComparisonRules {
 
 struct ComparisonCounts {
   std::uint64_t equal = 0;
-  /// The other side has deleted these, or compacted them away.
-  std::uint64_t removed = 0;
+  /// One side has compacted these away.
+  std::uint64_t compacted = 0;
+  /// Each side has deleted so many of its oldest records, which the other still holds.
+  std::array<std::uint64_t, 2> deleted = {};
 };
 
 class Comparison {
@@ -120,7 +122,8 @@ class Comparison {
   }
   Waiting take(std::size_t side, Queue::iterator at);
   void match(const std::array<Digest, 2>& pair, std::uint64_t content);
-  bool is_excused(std::size_t side, const Waiting& item);
+  /// Counts a record that the other side has compacted away or deleted, and says whether it did.
+  bool count_if_removed(std::size_t side, const Waiting& item);
 
   ComparisonRules rules_;
   Report report_;

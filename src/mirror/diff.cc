@@ -6,6 +6,7 @@
 
 #include "client/kafka_error.h"
 #include "client/record_cursor.h"
+#include "mirror/mistakes.h"
 #include "mirror/side.h"
 
 namespace weir::mirror {
@@ -49,6 +50,7 @@ class Diff {
 
  private:
   rt::Task<Result<void>> plan();
+  Result<void> check_topics(const std::array<TopicShapes, 2>& shapes) const;
   rt::Task<Result<void>> measure(std::size_t side, client::Edge edge);
   /// Waits after a passing fault, or returns the error with which to give up.
   rt::Task<Result<void>> bear(Error error);
@@ -106,19 +108,32 @@ rt::Task<Result<void>> Diff::bear(Error error) {
   co_return std::unexpected(std::move(error));
 }
 
+Result<void> Diff::check_topics(const std::array<TopicShapes, 2>& shapes) const {
+  if (const auto shared = shared_topic(shapes[kA], shapes[kB], options_.topics);
+      shared && !options_.restored_copy)
+    return fail(ErrorCode::invalid_argument,
+                "both addresses seem to lead to the same cluster, because topic " + *shared +
+                    " has the same id on both sides; if one was restored from a backup of the "
+                    "other, give --restored-copy");
+  TopicShapes either = shapes[kA];
+  either.insert(shapes[kB].begin(), shapes[kB].end());
+  if (const auto missing = missing_topic(either, options_.topics))
+    return fail(ErrorCode::not_found, "neither cluster has a " + *missing);
+  return {};
+}
+
 rt::Task<Result<void>> Diff::plan() {
   std::map<std::string, std::array<std::int32_t, 2>> topics;
+  std::array<TopicShapes, 2> shapes;
   for (const std::size_t side : {kA, kB}) {
-    const Result<TopicShapes> shapes = co_await sides_[side].topics(options_.topics);
-    if (!shapes) co_return std::unexpected(shapes.error());
-    for (const auto& [name, shape] : *shapes)
+    Result<TopicShapes> found = co_await sides_[side].topics(options_.topics);
+    if (!found) co_return std::unexpected(found.error());
+    shapes[side] = std::move(*found);
+    for (const auto& [name, shape] : shapes[side])
       if (options_.topics.has_topic(name)) topics[name][side] = shape.partitions;
   }
-  for (const std::string& name : options_.topics.names())
-    if (!topics.contains(name))
-      co_return fail(ErrorCode::not_found, "neither cluster has a topic " + name);
-  if (topics.empty() && !options_.topics.is_everything())
-    co_return fail(ErrorCode::not_found, "neither cluster has a topic that is selected");
+  WEIR_CO_TRY(co_await check_brokers_differ(sides_[kA], sides_[kB]));
+  WEIR_CO_TRY(check_topics(shapes));
   std::vector<std::string> common;
   for (const auto& [name, partitions] : topics)
     if (std::ranges::min(partitions) > 0) common.push_back(name);
@@ -263,7 +278,12 @@ Result<void> Diff::advance(Job& job) {
 void Diff::finish(Job& job) {
   while (job.comparison.waiting() > 0) job.comparison.give_up_one({true, true});
   summary_.counts.equal += job.comparison.counts().equal;
-  summary_.counts.removed += job.comparison.counts().removed;
+  summary_.counts.compacted += job.comparison.counts().compacted;
+  for (const std::size_t side : {kA, kB}) {
+    const std::uint64_t deleted = job.comparison.counts().deleted[side];
+    summary_.counts.deleted[side] += deleted;
+    if (deleted > 0) observer_.records_deleted(job.planned.at, side, deleted);
+  }
   ++summary_.partitions;
   job.done = true;
 }

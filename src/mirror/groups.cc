@@ -1,5 +1,7 @@
 #include "mirror/groups.h"
 
+#include <algorithm>
+
 #include "client/group_admin.h"
 
 namespace weir::mirror {
@@ -65,6 +67,21 @@ rt::Task<void> Groups::refresh() {
   for (auto& [at, partition] : copy_.partitions) partition.pins = std::move(pins_[&partition]);
   pins_.clear();
   copy_.status.groups = followed_;
+  // After a fault, a group may have offsets that were not seen.
+  if (!copy_.trouble && failures_ == 0) note_unmatched();
+}
+
+void Groups::note_unmatched() {
+  if (std::ranges::any_of(copy_.partitions, [](const auto& each) {
+        return each.second.present && !each.second.begun;
+      }))
+    return;
+  for (const std::string& pattern : copy_.options.groups->unmatched(names_)) {
+    copy_.note("the source has no group " + pattern +
+               " with offsets in the copied topics; check the spelling of --group, capitals "
+               "included");
+    if (copy_.options.until_caught_up) ++failures_;
+  }
 }
 
 rt::Task<Result<std::set<std::string>>> Groups::list() {

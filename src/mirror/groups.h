@@ -37,6 +37,8 @@ class Groups {
 
  private:
   rt::Task<Result<std::set<std::string>>> list();
+  /// Tells of each name or pattern of the selection that has brought no offsets.
+  void note_unmatched();
   rt::Task<void> work_off(std::set<std::string>& left);
   rt::Task<Result<void>> follow(std::string group);
   Commits translate(const std::string& group, const Commits& ours);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "mirror/groups.h"
+#include "mirror/mistakes.h"
 #include "mirror/reconcile.h"
 #include "mirror/rights.h"
 #include "mirror/topics.h"
@@ -24,8 +25,11 @@ class Mirror {
   /// Returns true when the mirror has caught up and is to end.
   rt::Task<Result<bool>> step();
   rt::Task<Result<void>> open();
+  Result<void> check_topics(const TopicShapes& source, const TopicShapes& target);
   rt::Task<Result<void>> keep_up();
   rt::Task<void> survey();
+  /// Looks for copied records that the target has deleted while the source holds them.
+  rt::Task<void> find_deleted();
   rt::Task<void> round();
   rt::Task<void> deliver(Load load);
   /// Waits after a step that a fault held up, or returns the error with which to give up.
@@ -42,6 +46,8 @@ class Mirror {
   Rights rights_{copy_};
   /// The journal of the mirror in the other direction, until all partitions have begun.
   ProgressTable opposite_;
+  /// The partitions in which `find_deleted` has last found some.
+  std::size_t shortened_ = 0;
   bool is_open_ = false;
   bool delivering_ = false;
   /// The last upkeep had no fault, so it has left nothing out.
@@ -117,14 +123,10 @@ rt::Task<Result<bool>> Mirror::step() {
 rt::Task<Result<void>> Mirror::open() {
   const Result<TopicShapes> source = co_await copy_.source.topics(copy_.options.topics);
   if (!source) co_return std::unexpected(source.error());
-  for (const std::string& name : copy_.options.topics.names()) {
-    if (source->contains(name)) continue;
-    if (copy_.options.until_caught_up)
-      co_return copy_.source.blame({ErrorCode::not_found, "there is no topic " + name});
-    copy_.note("the source has no topic " + name + " so far");
-  }
   const Result<TopicShapes> target = co_await copy_.target.topics(copy_.options.topics);
   if (!target) co_return std::unexpected(target.error());
+  WEIR_CO_TRY(co_await check_brokers_differ(copy_.source, copy_.target));
+  WEIR_CO_TRY(check_topics(*source, *target));
   if (source->contains(journal_.topic())) {
     Result<ProgressTable> opposite = co_await Journal(copy_.source, copy_.options.name, 0).read();
     if (!opposite) co_return std::unexpected(opposite.error());
@@ -138,11 +140,28 @@ rt::Task<Result<void>> Mirror::open() {
   co_return Result<void>();
 }
 
+Result<void> Mirror::check_topics(const TopicShapes& source, const TopicShapes& target) {
+  const Selection& selection = copy_.options.topics;
+  if (const auto shared = shared_topic(source, target, selection))
+    return fail(ErrorCode::invalid_argument,
+                "both addresses lead to the same cluster, or one was restored from a backup of "
+                "the other: topic " +
+                    *shared + " has the same id on both sides");
+  const std::optional<std::string> missing = missing_topic(source, selection);
+  if (!missing) return {};
+  std::string sentence = "the source has no " + *missing;
+  if (!missing_topic(target, selection))
+    sentence += "; the target has one, so are SOURCE and TARGET swapped?";
+  if (copy_.options.until_caught_up) return fail(ErrorCode::not_found, sentence);
+  copy_.note(sentence);
+  return {};
+}
+
 rt::Task<Result<void>> Mirror::keep_up() {
   WEIR_CO_TRY(co_await journal_.check());
   WEIR_CO_TRY(co_await topics_.refresh());
-  if (copy_.status.topics == 0) copy_.note("no topic of the source is selected so far");
   co_await survey();
+  if (!copy_.options.allow_deleted) co_await find_deleted();
   // The groups say which runs must not be thinned away.
   co_await groups_.refresh();
   WEIR_CO_TRY(co_await writer_.tidy());
@@ -180,6 +199,27 @@ rt::Task<void> Mirror::survey() {
   co_await reconcile(copy_, std::move(running));
 }
 
+rt::Task<void> Mirror::find_deleted() {
+  std::vector<Partition*> asked;
+  for (auto& [at, partition] : copy_.partitions)
+    if (partition.is_running() && !topics_.is_only_compacted(at.topic)) asked.push_back(&partition);
+  // The source is asked last, so that what both delete at this moment does not count.
+  const auto theirs = co_await copy_.edges(copy_.target, asked, client::Edge::start);
+  const auto ours = co_await copy_.edges(copy_.source, asked, client::Edge::start);
+  shortened_ = 0;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    const Progress& progress = *asked[i]->progress;
+    if (!theirs[i] || !ours[i] ||
+        progress.map.source_before(std::min(*theirs[i], progress.end)) <= ours[i])
+      continue;
+    ++shortened_;
+    copy_.note("topic " + asked[i]->at.topic +
+               ": the target has deleted copied records that the source still holds; to copy them "
+               "again, delete the topic on the target and create it with a longer retention, or "
+               "accept the loss with --allow-deleted target");
+  }
+}
+
 rt::Task<void> Mirror::round() {
   Load load = reader_.take();
   rt::Scope scope(copy_.loop());
@@ -208,6 +248,7 @@ bool Mirror::has_caught_up() const {
 MirrorStatus Mirror::status() const {
   MirrorStatus out = copy_.status;
   out.failures = topics_.failures() + groups_.failures() + rights_.failures();
+  if (copy_.options.until_caught_up) out.failures += shortened_;
   std::int64_t greatest = 0;
   for (const auto& [at, partition] : copy_.partitions) {
     if (!partition.present) continue;

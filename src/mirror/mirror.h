@@ -26,6 +26,9 @@ struct MirrorOptions {
   bool append = false;
   /// Ends when everything is copied that the source held at the start.
   bool until_caught_up = false;
+  /// The target may delete copied records that the source still holds. Otherwise that gets a note,
+  /// and with `until_caught_up` it is a failure.
+  bool allow_deleted = false;
   /// With `until_caught_up`, the mirror gives up when faults have held it up for this long.
   std::optional<Duration> patience = {};
 };
@@ -65,8 +68,9 @@ struct ClusterPair {
   client::Cluster& target;
 };
 
-/// Errors: precondition (another mirror has taken over), not_found (a topic that was named, with
-/// `until_caught_up`), cancelled, and what a cluster refuses for good (see side.h).
+/// Errors: precondition (another mirror has taken over), not_found (with `until_caught_up`, the
+/// selection or a part of it fits no topic), invalid_argument (the sides are one cluster),
+/// cancelled, and what a cluster refuses for good (see side.h).
 rt::Task<Result<MirrorStatus>> run_mirror(ClusterPair clusters, MirrorOptions options,
                                           MirrorObserver& observer, rt::Random& random);
 

@@ -42,6 +42,15 @@ std::vector<std::string> Selection::names() const {
   return out;
 }
 
+std::vector<std::string> Selection::unmatched(const std::set<std::string>& present) const {
+  std::vector<std::string> out;
+  for (const std::string& pattern : included) {
+    const auto fits = [&](const std::string& name) { return matches(pattern, name); };
+    if (has(pattern) && std::ranges::none_of(present, fits)) out.push_back(pattern);
+  }
+  return out;
+}
+
 bool Selection::has_patterns() const {
   return included.empty() || std::ranges::any_of(included, is_pattern);
 }

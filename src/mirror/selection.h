@@ -5,6 +5,7 @@
 // Tests: selection_test.cc.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,8 @@ struct Selection {
   /// Returns the included names that are not patterns, and not excluded.
   std::vector<std::string> names() const;
   bool is_everything() const { return included.empty() && excluded.empty(); }
+  /// Returns the included names and patterns that fit none of these, unless they are excluded.
+  std::vector<std::string> unmatched(const std::set<std::string>& present) const;
   bool has_patterns() const;
 };
 

@@ -197,13 +197,25 @@ void Topics::compare_defaults(const Topic& topic, const TopicConfigs& theirs) {
     copy_.note("topic " + topic.name +
                " has message.timestamp.type=LogAppendTime on the target, so the copies get new "
                "timestamps");
-  if (value_of(theirs, "cleanup.policy") == "compact") return;
+  only_compacted_.erase(topic.name);
+  if (value_of(theirs, "cleanup.policy") == "compact") {
+    only_compacted_.insert(topic.name);
+    return;
+  }
   const bool keeps_all = value_of(topic.configs, "cleanup.policy") == "compact";
-  for (const char* name : {"retention.ms", "retention.bytes"})
-    if (topic.configs.contains(name) &&
-        limit_in(theirs, name) < (keeps_all ? INT64_MAX : limit_in(topic.configs, name)))
-      copy_.note("topic " + topic.name + " has " + name + "=" + value_of(theirs, name) +
-                 " on the target, which so deletes records that the source keeps");
+  std::string limits;
+  std::string remedy;
+  for (const std::string name : {"retention.ms", "retention.bytes"}) {
+    const std::int64_t ours = keeps_all ? INT64_MAX : limit_in(topic.configs, name);
+    if (!topic.configs.contains(name) || limit_in(theirs, name) >= ours) continue;
+    limits.append(limits.empty() ? "" : " and ").append(name + "=" + value_of(theirs, name));
+    remedy.append(" --config " + name + "=" + std::to_string(ours == INT64_MAX ? -1 : ours));
+  }
+  if (!limits.empty())
+    copy_.note("topic " + topic.name + " has a shorter retention on the target (" + limits +
+               "), which matters once a partition reaches that limit; to keep as much as the "
+               "source, run `weir topic alter " +
+               topic.name + remedy + "` on the target");
 }
 
 void Topics::admit(const TopicShapes& source, const TopicShapes& target) {

@@ -22,6 +22,8 @@ class Topics {
   rt::Task<Result<void>> refresh();
   /// Counts the topics that the target refuses to create or to grow.
   std::size_t failures() const { return refused_.size(); }
+  /// Whether the target compacts a topic, and deletes nothing else of it.
+  bool is_only_compacted(const std::string& topic) const { return only_compacted_.contains(topic); }
 
  private:
   using Settings = std::map<std::string, std::string>;
@@ -49,6 +51,7 @@ class Topics {
   /// The target did not take these topics with their configs, so each config is tried alone.
   std::set<std::string> bare_;
   std::set<std::string> refused_;
+  std::set<std::string> only_compacted_;
 };
 
 }  // namespace weir::mirror

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hash.h"
 #include "client/retried_call.h"
 #include "mirror/reconcile.h"
 #include "record/batch_edit.h"
@@ -50,12 +51,57 @@ void add_entry(Journal::Values& values, const Partition& partition, Offset from)
   append_entry(values.back(), partition.at, *partition.progress, from);
 }
 
+/// A fetch may name a topic by its name alone. So what was read is only known to be of the topic
+/// that is being copied if that has the same id afterwards. Any other partition is rewound.
+rt::Task<void> check_origin(Copy& copy, std::vector<Partition*> read) {
+  std::erase_if(read, [](const Partition* each) { return each->source_topic == 0; });
+  if (read.empty()) co_return;
+  std::map<std::string, std::uint64_t> ids;
+  wire::MetadataRequest request{.allow_auto_topic_creation = false};
+  request.topics.emplace();
+  for (const Partition* partition : read)
+    if (ids.try_emplace(partition->at.topic).second)
+      request.topics->emplace_back().name = partition->at.topic;
+  const auto answer = co_await client::retried_call(
+      copy.source.cluster, std::move(request), {.deadline = copy.source.deadline()},
+      [](const wire::MetadataResponse&) { return true; });
+  if (answer)
+    for (const auto& topic : answer->topics)
+      if (topic.name && topic.error_code == 0) ids[*topic.name] = hash64(topic.topic_id.view());
+  for (Partition* partition : read) {
+    if (ids[partition->at.topic] == partition->source_topic) continue;
+    copy.rewind(*partition);
+    const Error changed{ErrorCode::unavailable,
+                        "topic " + partition->at.topic + " is away, deleted or made anew"};
+    copy.hold_up(copy.source.blame(answer ? changed : answer.error()).error());
+  }
+}
+
+/// The target's own sentence may hold advice already.
+std::string with_advice(const client::PartitionFault& fault) {
+  std::string text = fault.error.message;
+  if (text.ends_with('.')) text.pop_back();
+  if (fault.error.is(ErrorCode::too_large)) {
+    if (text.contains("max_payload")) return text + "; then start the mirror again";
+    if (const std::size_t end = text.find("; "); end != std::string::npos) text.resize(end);
+    return text +
+           "; raise max.message.bytes there, on a gateway after max_payload of the NATS "
+           "servers, and start the mirror again";
+  }
+  if (client::is(fault.code, KafkaError::invalid_timestamp))
+    return text +
+           "; raise message.timestamp.after.max.ms or message.timestamp.before.max.ms there, "
+           "and start the mirror again";
+  return text;
+}
+
 }  // namespace
 
 rt::Task<void> Writer::deliver(Load load) {
   std::vector<Partition*> written;
   for (const auto& [number, chunk] : load)
     if (chunk.records > 0) written.push_back(chunk.partition);
+  co_await check_origin(copy_, written);
   co_await reconcile(copy_, std::move(written));
   std::vector<Flight> flights;
   std::size_t waves = 0;
@@ -158,15 +204,8 @@ void Writer::handle(Partition& partition, const client::PartitionFault& fault,
     return;
   } else if (!is_forgotten && !fault.passing && fault.code != 0) {
     const Offset offset(partition.progress->map.from(partition.progress->end).front().source);
-    std::string reason = "the target refuses the records from offset " +
-                         std::to_string(offset.value) + " on: " + fault.error.message;
-    if (fault.error.is(ErrorCode::too_large))
-      reason += "; raise max.message.bytes there, and start the mirror again";
-    if (is(KafkaError::invalid_timestamp))
-      reason +=
-          "; raise message.timestamp.after.max.ms or message.timestamp.before.max.ms there, "
-          "and start the mirror again";
-    return copy_.stop(partition, reason);
+    return copy_.stop(partition, "the target refuses the records from offset " +
+                                     std::to_string(offset.value) + " on: " + with_advice(fault));
   } else if (!is_forgotten) {
     return copy_.suffer(partition, copy_.target, fault);
   }

@@ -61,7 +61,7 @@ class FromWeir(PageCase):
         old, new = self.secure_brokers()
         secure.write_properties(self.fleet.work / "old.properties", old.java())
         (self.fleet.work / "ca.pem").write_text(new.authority.pem.read_text())
-        (self.fleet.work / "admin.password").write_text(secure.ADMIN_PASSWORD + "\r\n")
+        (self.fleet.work / "admin.password").write_text(secure.ADMIN_PASSWORD + "\r\n", encoding="utf-8-sig")
         old.weir("topic", "create", "orders", "other")
         old.weir("produce", "orders", stdin="secret\n")
         old.weir("acl", "create", "alice", "--producer", "--topic", "orders")
@@ -112,7 +112,11 @@ class FromTheOldGateway(PageCase):
         self.streams.commit("billing", "orders", 8_800_000_000_000_000_011)
         self.old = self.fleet.broker(Streams(self.server.url)).address
         self.new = self.fleet.broker("new", NO_DELAY).address
-        self.assertIn("1 group: copied 4 records", self.follow("Into a bucket").stdout)
+        done = self.run_program("bash", "-ec", self.here(blocks("Into a bucket")[0]), status=1)
+        self.assertIn("1 group: copied 4 records", done.stdout)
+        self.assertIn("no group audit", done.stderr)
+        self.streams.commit("audit", "orders", 8_800_000_000_000_000_001)
+        self.assertIn("2 groups", self.follow("Into a bucket").stdout)
         self.assertEqual(self.weir("consume", "orders", "-b", self.new, "--group", "billing", "--count", 1).stdout, "d\n")
 
 

@@ -9,7 +9,9 @@
 namespace weir::cli {
 namespace {
 
-Secret without_line_end(std::string text) {
+/// Removes what an editor adds: a byte order mark and a line end.
+Secret bare_line(std::string text) {
+  if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
   for (const char end : {'\n', '\r'})
     if (text.ends_with(end)) text.pop_back();
   return Secret(std::move(text));
@@ -29,7 +31,7 @@ rt::Task<Result<Secret>> read_line(Console& console) {
     if (*size == 0) break;
     line.append(as_text(byte));
   }
-  co_return without_line_end(std::move(line));
+  co_return bare_line(std::move(line));
 }
 
 rt::Task<Result<Secret>> ask_twice(Console& console, std::string user) {
@@ -47,7 +49,10 @@ rt::Task<Result<Secret>> ask_twice(Console& console, std::string user) {
 Result<Secret> password_in_file(const Setting& path, const ReadFile& read_file) {
   Result<std::string> text = read_file(path.text);
   if (!text) return with_context(text.error(), path.source);
-  Secret password = without_line_end(std::move(*text));
+  if (text->starts_with("\xff\xfe") || text->starts_with("\xfe\xff"))
+    return fail(ErrorCode::invalid_argument,
+                path.source + ": " + path.text + " is in UTF-16; save it as UTF-8");
+  Secret password = bare_line(std::move(*text));
   if (password.empty())
     return fail(ErrorCode::invalid_argument, path.source + ": " + path.text + " is empty");
   return password;

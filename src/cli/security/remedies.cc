@@ -33,4 +33,14 @@ std::optional<std::string_view> security_remedy(const Error& error) {
   return std::nullopt;
 }
 
+std::optional<std::string_view> remedy_in_file(const Error& error) {
+  if (!security_remedy(error) || error.message.contains("the listener has no")) return std::nullopt;
+  if (error.message.contains("expects no sign-in"))
+    return "take SASL out of security.protocol in the file of --command-config, or name a listener "
+           "with SASL in --bootstrap";
+  if (error.message.contains("cannot sign in"))
+    return "check the user, the password and sasl.mechanism in the file of --command-config";
+  return std::nullopt;
+}
+
 }  // namespace weir::cli

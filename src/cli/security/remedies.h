@@ -14,4 +14,7 @@ namespace weir::cli {
 /// Returns nothing for an error of another kind, and an empty text if the error says it all.
 std::optional<std::string_view> security_remedy(const Error& error);
 
+/// The same for a user whom the file of --command-config names, where that changes the remedy.
+std::optional<std::string_view> remedy_in_file(const Error& error);
+
 }  // namespace weir::cli
