@@ -65,7 +65,10 @@ rt::Task<Result<std::vector<Served>>> OffsetReader::load(Partition& partition, O
       if (!fold.serves(*reader, message, partition.facts.first) || message.end <= offset) continue;
       got += message.body.size();
       found.push_back({std::min(offset, message.base), std::move(message.body), *reader});
-      if (!partition.gone) cache_.add(loading, found.back());
+      // A leader that is cut off may have hidden that retention made a gap, so none is cached.
+      Served kept = found.back();
+      if (partition.facts.replicas > 1) kept.from = message.base;
+      if (!partition.gone) cache_.add(loading, std::move(kept));
       offset = message.end;
     }
   }
