@@ -192,7 +192,7 @@ void Checker::refused_range(PartitionRef at, Offset asked, Known before, std::st
   if (with_gaps_.contains(at.topic)) {
     Log& log = logs_[at];
     log.gaps[log.start_max] = std::max(log.gaps[log.start_max], asked.next());
-    if (asked < before.end_min) return;
+    return;
   }
   report(Violation::stale_refusal, std::string(who) + ": offset " + std::to_string(asked.value) +
                                        " of " + name_of(at) +

@@ -333,7 +333,7 @@ Report ClusterRun::report() {
   if (NatsCluster* nats = cluster_->nats()) {
     report.jetstream = nats->counts();
     report.jetstream.add("group_commits", group_checker_.commits());
-    if (cluster_->has_gateways()) report.jetstream.add("gaps", checker_.gaps());
+    if (cluster_->has_gateways()) report.jetstream.add("offset_gaps", checker_.gaps());
     for (const auto& [kind, count] : nemesis_->by_kind()) {
       std::string name = "fault_" + kind;
       std::ranges::replace(name, ' ', '_');
