@@ -52,21 +52,6 @@ bool may_be_stale(Cluster& cluster, const Topics& topics, PartitionRef at, MonoT
   return cluster.nats()->was_cut_off(partition_stream(topic->name, at.partition.value), since);
 }
 
-/// A leader that is cut off shows an old start too. The gateway then passes over what has really
-/// been removed since, where it would else refuse the offset.
-bool is_removed_unnoticed(Cluster& cluster, const Topics& topics, const api::FetchItem& item,
-                          MonoTime since) {
-  if (!may_be_stale(cluster, topics, item.at, since)) return false;
-  const auto topic = std::ranges::find(topics.all, item.at.topic, &KnownTopic::id);
-  const nats::sim::Stream* stream =
-      cluster.nats()->model().stream(partition_stream(topic->name, item.at.partition.value));
-  if (!stream) return false;
-  for (const auto& [sequence, message] : stream->messages)
-    if (const auto batch = record::BatchView::front_of(message.body.view()))
-      return batch->base_offset() > item.offset;
-  return true;
-}
-
 /// The time of a batch's first record leads to that record, or to an earlier one.
 rt::Task<void> find_by_time(Caller& caller, std::size_t broker, PartitionRef at, SeenBatch batch) {
   using Answers = std::vector<api::TimestampAnswer>;
@@ -137,7 +122,6 @@ rt::Task<void> Reader::poll() {
   options.bytes_min = random.below(4) == 0 ? 1 : narrow<std::uint32_t>(random.below(3'000));
   options.bytes_max = narrow<std::uint32_t>(1'000 + random.below(60'000));
   Duration wait = Duration(1ms) * static_cast<std::int64_t>(random.below(800));
-  const MonoTime sent = caller_.cluster().world().now();
   auto answers =
       co_await caller_.call<Fetched>(broker_, fetch_request(items, options, wait), wait + kTimeOut);
   if (!answers) {
@@ -162,7 +146,7 @@ rt::Task<void> Reader::poll() {
       positions_[item.at] = answer.info.start;
     } else if (answer.refusal != api::Refusal::none) {
       checker.refused_topic(item.at, who);
-    } else if (!is_removed_unnoticed(caller_.cluster(), topics_, item, sent)) {
+    } else {
       Offset next = report_poll(
           caller_, {.reader = who, .at = item.at, .asked = item.offset, .records = {}}, answer);
       if (next.value >= 0) positions_[item.at] = next;

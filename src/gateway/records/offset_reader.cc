@@ -12,8 +12,13 @@ std::unexpected<Error> loaded_anew() {
   return fail(ErrorCode::unavailable, "the partition is being loaded anew");
 }
 
+/// Whether the stream is known to begin at a later message than the partition's start accounts for.
+bool start_lags(const Partition& partition) { return partition.start_for != partition.facts.first; }
+
 /// Whether retention may have taken messages from before or between these.
-bool may_have_lost(const PartitionFold& fold, Place reader, Offset wanted, const Read& read) {
+bool may_have_lost(const Partition& partition, Place reader, Offset wanted, const Read& read) {
+  if (start_lags(partition)) return true;
+  const PartitionFold& fold = partition.fold;
   for (const StreamMessage& message : read.messages) {
     const bool follows = message.sequence == ++reader.sequence;
     if (!follows && (!fold.zones.empty() || message.foreign() || message.base > wanted))
@@ -54,10 +59,13 @@ rt::Task<Result<std::vector<Served>>> OffsetReader::load(Partition& partition, O
                       .bytes_max = std::max(bytes - got, kReadBytesMin)};
     auto read = co_await reader_.read(partition, ask, deadline);
     Result<void> checked;
-    if (!read)
+    if (!read) {
       checked = std::unexpected(read.error());
-    else if (may_have_lost(fold, *reader, offset, *read))
+    } else if (may_have_lost(partition, *reader, offset, *read)) {
       checked = co_await tracker_.look(partition, Depth::info, deadline);
+      if (checked && start_lags(partition) && !read->messages.empty())
+        checked = fail(ErrorCode::unavailable, "the start of the partition is moving");
+    }
     if (partition.loading != loading) co_return loaded_anew();
     if (!checked && found.empty()) co_return std::unexpected(checked.error());
     if (!checked || read->messages.empty()) break;

@@ -135,7 +135,6 @@ rt::Task<bool> Tracker::read_tail(Partition& partition, MonoTime deadline) {
 
 void Tracker::apply(Partition& partition, StreamMessage message) {
   PartitionFold& fold = partition.fold;
-  const Place before = fold.place;
   const nats::Sequence owed_before = fold.owed.empty() ? 0 : fold.owed.back().last;
   if (Flight* flight = partition.flight) {
     if (message.nonce == flight->message.nonce)
@@ -147,16 +146,14 @@ void Tracker::apply(Partition& partition, StreamMessage message) {
   partition.unnoted_bytes += message.body.size();
   switch (fold.apply(message)) {
     case Verdict::foreign: foreign_.add(); break;
-    case Verdict::served: {
-      // Only a reader who has asked the stream for its start may pass over missing messages.
-      const Offset from = message.sequence == before.sequence + 1 ? before.end : message.base;
+    case Verdict::served:
+      // Only a reader who has asked the stream for its start may pass over missing offsets.
       if (!partition.gone)
-        parts_.cache.add(partition.loading, {from, std::move(message.body), fold.place});
+        parts_.cache.add(partition.loading, {message.base, std::move(message.body), fold.place});
       std::erase_if(partition.copies, [&](const StreamMessage& copy) {
         return fold.owed.empty() || copy.sequence < fold.owed.front().first;
       });
       break;
-    }
     case Verdict::misplaced:
       misplaced_.add();
       keep_for_copy(partition, std::move(message), owed_before);

@@ -288,13 +288,18 @@ rt::Task<Result<void>> Tracker::find_start(Partition& partition, MonoTime deadli
   const Place limit = fold.place;
   std::optional<Offset> start;
   Place reader{.sequence = first - 1};
+  std::uint64_t seen = 0;
   for (std::size_t count = 1; !start && reader.sequence < limit.sequence;
        count = std::min(16 * count, kReadMessagesMax)) {
     const ReadAsk ask{.after = reader.sequence, .last = limit.sequence, .messages_max = count};
     const auto read = co_await parts_.reader.read(partition, ask, deadline);
     if (!read) co_return std::unexpected(read.error());
-    // The stream has changed since it was asked, so the next look must tell.
-    if (read->messages.empty()) co_return Result<void>();
+    if (read->messages.empty()) {
+      // The stream has changed since it was asked, so the next look must tell.
+      if (seen < partition.facts.messages) co_return Result<void>();
+      break;
+    }
+    seen += read->messages.size();
     for (const StreamMessage& message : read->messages)
       if (!start && fold.serves(reader, message, first)) start = message.base;
   }
