@@ -5,6 +5,7 @@
 #include "http/json_fields.h"
 #include "nats/answers.h"
 #include "nats/limits.h"
+#include "nats/safe_purge.h"
 #include "nats/text.h"
 
 namespace weir::nats {
@@ -166,6 +167,12 @@ rt::Task<Result<std::uint64_t>> JetStream::purge(std::string stream, Purge what,
     co_return fail(ErrorCode::invalid_argument, "a purge names a sequence or a number to keep");
   // Nothing lies below 1, and a server would take these two for "everything".
   if (what.below && *what.below <= 1) co_return std::uint64_t{0};
+  const bool is_partial = what.below || what.keep != 0 || !what.filter.empty();
+  if (is_partial && !purges_replicas_safely(*client_)) {
+    const Result<StreamInfo> info = co_await stream_info(stream, deadline);
+    if (!info) co_return std::unexpected(info.error());
+    WEIR_CO_TRY(check_purges_safely(*client_, info->config));
+  }
   const std::string json = "{\"seq\":" + std::to_string(what.below.value_or(0)) +
                            ",\"keep\":" + std::to_string(what.keep) +
                            ",\"filter\":" + http::json_quote(what.filter) + "}";

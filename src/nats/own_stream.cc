@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "nats/safe_purge.h"
+
 namespace weir::nats {
 
 namespace {
@@ -41,6 +43,7 @@ rt::Task<Result<StreamInfo>> find_or_create(JetStream jetstream, StreamConfig co
   const std::string name = config.name;
   Result<StreamInfo> info = co_await jetstream.stream_info(name, deadline);
   if (!info && info.error().is(ErrorCode::not_found)) {
+    WEIR_CO_TRY(check_purges_safely(jetstream.client(), config));
     info = co_await jetstream.create_stream(std::move(config), deadline);
     // Another broker was faster, or another stream has the subject.
     if (!info && info.error().is(ErrorCode::already_exists)) {
@@ -48,7 +51,10 @@ rt::Task<Result<StreamInfo>> find_or_create(JetStream jetstream, StreamConfig co
       if (other) co_return other;
     }
   }
-  if (info) co_return info;
+  if (info) {
+    WEIR_CO_TRY(check_purges_safely(jetstream.client(), info->config));
+    co_return info;
+  }
   if (info.error().is(ErrorCode::unsupported))
     co_return fail(ErrorCode::configuration,
                    info.error().message +

@@ -2,7 +2,7 @@
 import under_load
 from e2e import main_job
 from e2e.data import write_csv
-from gateway_case import NatsCase, on_both_servers
+from gateway_case import NatsCase, on_both_servers, on_newest_server
 from harness import nats
 from harness.stores import DirectoryStore
 from kill.killing import now_ms
@@ -25,7 +25,7 @@ class OneReplica(under_load.LogUnderLoad):
         self.run_alone(kills=9, pause=2)
 
 
-@on_both_servers
+@on_newest_server  # weir refuses a log with replicas on 2.9.
 class ThreeReplicas(under_load.LogUnderLoad):
     def log_url(self):
         return f"{self.server.url}/tests?replicas=3"

@@ -1,12 +1,12 @@
 """What test_drivers.py runs, with three replicas; and the client's contract over TLS with credentials."""
 import drivers
-from gateway_case import on_both_servers
+from gateway_case import on_both_servers, on_newest_server
 from harness import nats
 from harness.certificates import Authority
 from harness.nats_keys import Operator
 
 
-@on_both_servers
+@on_newest_server  # weir purges no stream with replicas on 2.9.
 class ThreeReplicas(drivers.Drivers):
     def setUp(self):
         super().setUp()

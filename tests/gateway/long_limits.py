@@ -4,7 +4,7 @@ import time
 
 import under_load
 from e2e import by_hand
-from gateway_case import SECONDS_MAX, NatsCase, on_both_servers, values
+from gateway_case import SECONDS_MAX, NatsCase, on_both_servers, on_newest_server, values
 from harness import installs, nats, raw
 from harness.old_gateway import WEEK_NS, batch_of, stream_of
 from harness.wait import Lines, until
@@ -20,7 +20,7 @@ def peak_mib(broker):
         return next(int(line.split()[1]) for line in status if line.startswith("VmHWM")) >> 10
 
 
-@on_both_servers
+@on_newest_server  # weir refuses a log with replicas on 2.9.
 class NoLeader(under_load.UnderLoad):
     records_per_second = 200
     options = ("--replicas", "3")
@@ -72,7 +72,7 @@ class Limits(NatsCase):
         for value in values(0, 600):
             self.old.append("t", [value])
         for _ in range(2):
-            self.gateway("--replicas", "3")
+            self.gateway()
             self.assertEqual(self.read("t"), list(enumerate(values(0, 600))))
 
     def test_a_full_store_refuses_records_until_there_is_room(self):

@@ -54,7 +54,7 @@ std::vector<LogHarnessMaker> on_servers() {
 
 INSTANTIATE_TEST_SUITE_P(Model, CommitLogConformance,
                          testing::Values(&on_model<false, 1>, &on_model<true, 1>,
-                                         &on_model<false, 3>, &on_model<true, 3>));
+                                         &on_model<true, 3>));
 INSTANTIATE_TEST_SUITE_P(Real, CommitLogConformance, testing::ValuesIn(on_servers()));
 
 class NatsLogTest : public testing::TestWithParam<nats::Version> {
@@ -106,6 +106,27 @@ class NatsLogTest : public testing::TestWithParam<nats::Version> {
 };
 
 INSTANTIATE_TEST_SUITE_P(Versions, NatsLogTest, testing::Values(kOldServer, kNewServer));
+
+class ReplicatedLog : public NatsLogTest {};
+INSTANTIATE_TEST_SUITE_P(Versions, ReplicatedLog, testing::Values(kNewServer));
+
+TEST(OldServer, gets_no_log_with_replicas_and_no_purge_of_one_that_has_gained_some) {
+  OnModel on{{.version = kOldServer, .servers = 3}};
+  nats::sim::Fixture& fixture = on.fixture;
+  const Result<void> refused = fixture.run(on.make({"weir-log", 3}).start(fixture.soon()));
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("2.10 or later"));
+
+  NatsLog& log = on.start({"weir-log"});
+  for (std::uint64_t at = 0; at < 3; ++at)
+    ASSERT_EQ(fixture.run(log.create(Position(at), chain_of("entry"))), CreateOutcome::won);
+  nats::StreamConfig config = fixture.model.stream("weir-log")->config;
+  config.replicas = 3;
+  ASSERT_TRUE(fixture.run(fixture.jetstream.update_stream(config, fixture.soon())));
+  EXPECT_FALSE(fixture.run(log.raise_floor(Position(2))));
+  EXPECT_EQ(fixture.model.stream("weir-log")->messages.size(), 3u);
+  EXPECT_FALSE(fixture.run(on.make({"weir-log"}).start(fixture.soon())));
+}
 
 TEST_P(NatsLogTest, an_entry_is_the_whole_body_of_the_message_after_its_position) {
   ASSERT_EQ(create(filled(1), 1, "second"), CreateOutcome::won);
@@ -164,14 +185,14 @@ TEST_P(NatsLogTest, a_publish_that_arrives_after_its_position_was_taken_does_not
   EXPECT_EQ(read(log, 2), "absent");
 }
 
-TEST_P(NatsLogTest, a_winner_that_cannot_be_read_in_time_is_no_winner_yet) {
+TEST_P(ReplicatedLog, a_winner_that_cannot_be_read_in_time_is_no_winner_yet) {
   NatsLog& log = filled(1, 3);
   model_.set_commit_delay(1min);
   EXPECT_EQ(create(log, 1), CreateOutcome::unknown);
   EXPECT_EQ(create(log, 1), CreateOutcome::unknown);
 }
 
-TEST_P(NatsLogTest, a_stream_without_a_leader_refuses_for_a_while) {
+TEST_P(ReplicatedLog, a_stream_without_a_leader_refuses_for_a_while) {
   NatsLog& log = filled(1, 3);
   model_.lose_leader("weir-log", 10s);
   EXPECT_EQ(create_error(log, 1).code, ErrorCode::unavailable);
@@ -273,7 +294,7 @@ TEST_P(NatsLogTest, an_absence_ceases_to_be_a_proof_when_the_stream_gets_replica
   EXPECT_FALSE(log.absence_is_proof());
 }
 
-TEST_P(NatsLogTest, warns_of_one_replica_and_of_fewer_than_asked_for) {
+TEST_P(ReplicatedLog, warns_of_one_replica_and_of_fewer_than_asked_for) {
   on_.start({"three", 3});
   EXPECT_THAT(on_.logger.events, ElementsAre());
   on_.start({"one", 1});
