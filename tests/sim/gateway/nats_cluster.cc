@@ -19,6 +19,8 @@ nats::sim::ModelOptions draw_servers(rt::Random& random) {
   nats::sim::ModelOptions options;
   options.version = pick(random, {nats::sim::kOldServer, nats::sim::kNewServer});
   options.servers = pick(random, {1, 3, 3});
+  // The log takes no replicas on the old server, whose purges can lose messages there.
+  if (options.version == nats::sim::kOldServer) options.servers = 1;
   // The log takes no server with less.
   if (random.below(3) == 0) options.max_payload = 1'000'000;
   if (random.below(2) == 0) options.streams_per_page = 5;
