@@ -4,6 +4,7 @@
 
 #include "base/narrow.h"
 #include "gateway/records/limits.h"
+#include "tests/sim/gateway/nats_cluster.h"
 #include "tests/sim/limits.h"
 
 namespace weir::sim {
@@ -136,10 +137,26 @@ rt::Task<void> Writer::send(BatchPtr batch, bool is_next) {
   changed_.notify_all();
 }
 
+namespace {
+
+/// A producer's sequence goes with its last messages if no note covers them (docs/nats.md).
+/// Retention does not wait for a note, and DeleteRecords cannot while the store is full.
+bool may_be_forgotten(Cluster& cluster, TopicId topic, Offset start, Offset written_to) {
+  if (!cluster.has_gateways()) return false;
+  const bool all_removed = written_to.value > 0 && start >= written_to;
+  if (cluster.checker().retention().contains(topic))
+    return all_removed || start.value >= gateway::kOffsetJump;
+  return all_removed && cluster.nats()->was_full();
+}
+
+}  // namespace
+
 void Writer::handle_outcome(Batch& batch, const api::ProduceOutcome& outcome, bool is_next) {
   using api::Refusal;
   if (outcome.ok()) {
     batch.stage = Stage::ended;
+    if (outcome.base_offset.value >= 0)
+      written_to_ = std::max(written_to_, Offset(outcome.base_offset.value + batch.run.count));
     if (!gone()) checker_.acknowledged(batch.run, outcome.base_offset);
     return;
   }
@@ -150,11 +167,9 @@ void Writer::handle_outcome(Batch& batch, const api::ProduceOutcome& outcome, bo
     case Refusal::unknown_partition: checker_.refused_topic(options_.at, "a producer"); break;
     case Refusal::out_of_order_sequence:
     case Refusal::unknown_producer:
-      // Retention may take a stream's last messages before a note covers them, and with them the
-      // producer's sequence (docs/nats.md). A client then begins anew, and this one just ends.
-      if (is_next && caller_.cluster().has_gateways() &&
-          outcome.log_start.value >= gateway::kOffsetJump &&
-          checker_.retention().contains(options_.at.topic)) {
+      // A client then begins anew, and this one just ends.
+      if (is_next &&
+          may_be_forgotten(caller_.cluster(), options_.at.topic, outcome.log_start, written_to_)) {
         window_.clear();
         finishing_ = true;
         return;

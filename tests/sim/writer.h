@@ -81,6 +81,8 @@ class Writer final : public Client {
   std::size_t in_flight_ = 0;
   MonoTime next_batch_{};
   MonoTime not_before_{};
+  /// The acknowledged records end here.
+  Offset written_to_{0};
   bool finishing_ = false;
   bool done_ = false;
   rt::Event changed_;

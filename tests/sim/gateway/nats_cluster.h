@@ -56,6 +56,11 @@ class NatsCluster {
   void cut_off_leader(const std::string& stream, Duration time);
   /// Whether a leader that was cut off may have answered for the stream since then.
   bool was_cut_off(const std::string& stream, MonoTime since) const;
+  void fill_store() {
+    was_full_ = true;
+    model_.set_full(true);
+  }
+  bool was_full() const { return was_full_; }
   /// Slows down the replicas, if there are any.
   void set_lag(Duration lag);
   /// Ends all faults that do not end by themselves.
@@ -86,6 +91,7 @@ class NatsCluster {
   Duration commit_delay_{};
   NatsWeather weather_;
   bool mended_ = false;
+  bool was_full_ = false;
   MonoTime down_until_{};
   std::map<std::string, MonoTime> cut_off_until_;
   struct Appends {

@@ -50,7 +50,7 @@ Duration Nemesis::strike_nats() {
       break;
     case 6:
       note("full store");
-      nats.model().set_full(true);
+      nats.fill_store();
       world.after(between(random_, 200ms, 3s), nullptr, [&nats] { nats.model().set_full(false); });
       break;
     case 7: bad_network(cluster_.host(any_broker()), NatsCluster::kHost); break;
