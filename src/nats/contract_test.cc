@@ -143,7 +143,7 @@ TEST_P(Contract, purges_below_a_sequence_by_filter_or_all_but_some) {
   create();
   for (const char* subject : {"x", "y", "x", "y", "x", "x"}) ASSERT_TRUE(publish("m", {}, subject));
   EXPECT_EQ(run(js().purge(name, {.below = 1}, soon())), 0u);
-  if (replicas_ > 1 && !purges_replicas_safely(js().client())) {
+  if (!check_purges_safely(js().client(), config())) {
     EXPECT_EQ(code(run(js().purge(name, {.below = 2}, soon()))), ErrorCode::configuration);
     EXPECT_EQ(state().first, 1u);
     return;
