@@ -94,7 +94,7 @@ TEST_F(Outage, offset_fetch_says_loading_at_the_group_and_at_each_partition) {
 TEST_F(Outage, each_call_of_a_member_has_its_own_code) {
   EXPECT_EQ(join(join_request(), 3).error_code, code(K::not_coordinator));
   EXPECT_EQ(sync("m", 1).error_code, code(K::not_coordinator));
-  EXPECT_EQ(beat("m", 1), code(K::coordinator_not_available));
+  EXPECT_EQ(beat("m", 1), code(K::not_coordinator));
   EXPECT_EQ(commit(commit_request(1)), code(K::coordinator_load_in_progress));
 }
 
