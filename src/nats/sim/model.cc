@@ -113,7 +113,7 @@ std::optional<Refusal> Model::State::judge_config(StreamConfig& config) {
                ? Refusal{500, 10074, "replicas > 1 not supported in non-clustered mode"}
                : Refusal{400, 10005, "no suitable peers for placement"};
 
-  const Refusal taken{400, 10065, "subjects overlap with an existing stream"};
+  Refusal taken{400, 10065, "subjects overlap with an existing stream"};
   for (const std::string& subject : config.subjects) {
     const auto collides = [&](const auto& other) {
       return other.second != config.name && overlap(other.first, subject);

@@ -236,7 +236,7 @@ class Server::State {
   Result<rt::Endpoint> listen(const rt::Endpoint& at) {
     auto listener = network_.listen(loop_, at);
     if (!listener) return std::unexpected(listener.error());
-    const rt::Endpoint local{at.host, (*listener)->local().port};
+    rt::Endpoint local{at.host, (*listener)->local().port};
     if (std::ranges::find(ports_, local) == ports_.end()) ports_.push_back(local);
     listeners_.push_back(std::move(*listener));
     tasks_.spawn(accept_all(listeners_.back()));
